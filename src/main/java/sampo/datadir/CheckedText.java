@@ -55,6 +55,15 @@ final class CheckedText {
     return all.substring(0, end);
   }
 
+  /// As [#read], and null also for a corrupt file, which the caller can do without.
+  static @Nullable String readIfIntact(Path file) throws IOException {
+    try {
+      return read(file);
+    } catch (Damaged _) {
+      return null;
+    }
+  }
+
   /// Whether a file is missing, empty or all zeros. A power cut during its first write may leave a
   /// file so. The caller must know that the file has had no content before.
   static boolean isUnwritten(Path file) throws IOException {

@@ -215,12 +215,8 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   private boolean hasManifest() throws IOException {
-    try {
-      var found = DirectoryManifest.read(OpenedDirectory.require(folder));
-      return found != null && found.log() == manifest.log() && found.store() == manifest.store();
-    } catch (CheckedText.Damaged | DirectoryManifest.OtherLayout changed) {
-      return false;
-    }
+    var found = DirectoryManifest.readIfUnderstood(OpenedDirectory.require(folder));
+    return found != null && found.log() == manifest.log() && found.store() == manifest.store();
   }
 
   /// Whether the directory still has the data of this startup. Otherwise a restart within this

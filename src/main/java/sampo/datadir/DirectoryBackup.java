@@ -1,7 +1,5 @@
 package sampo.datadir;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
 import com.google.common.collect.Iterators;
 import java.io.ByteArrayInputStream;
 import java.io.Closeable;
@@ -36,6 +34,7 @@ import sampo.storage.Directories;
 import sampo.storage.JavaLevelDb;
 import sampo.storage.LevelDbCopy;
 import sampo.storage.LevelDbCopy.Loss;
+import sampo.storage.RecordLog;
 import sampo.storage.Volumes;
 import sampo.wire.JournalSerializer;
 
@@ -171,9 +170,9 @@ public record DirectoryBackup(BackupFile file, Instant time, List<String> notes)
             "warning: the files of %s are left from another store or startup, and are ignored"
                 .formatted(other));
       }
-      String damage = new StampedDirectory(source).damageFound(0);
+      var damage = new StampedDirectory(source).damageFound(0);
       if (damage != null) {
-        notes.add("warning: the store " + damage.strip());
+        notes.add("warning: the store " + damage.text().strip());
       }
       progress.accept("reading the journal", () -> 0);
       long later = lastEntry() - store.appliedIndex();
@@ -210,23 +209,14 @@ public record DirectoryBackup(BackupFile file, Instant time, List<String> notes)
     private @Nullable JournalEvent lastEvent(Path volume) throws IOException {
       Path copy = Files.createTempDirectory(work, "journal");
       var _ = new LevelDbCopy(volume).assemble(copy.resolve("files"), copy.resolve("rows"));
-      var last = new byte[2][];
       try (Backend rows = JavaLevelDb.open(copy.resolve("rows"))) {
-        rows.scan(
-            new byte[0],
-            (key, value) -> {
-              last[0] = key;
-              last[1] = value;
-              return true;
-            });
+        var last = RecordLog.lastOf(rows);
+        return last == null
+            ? null
+            : (JournalEvent) new JournalSerializer().fromBinary(last.value(), last.type());
+      } finally {
+        Directories.delete(copy);
       }
-      Directories.delete(copy);
-      if (last[0] == null) {
-        return null;
-      }
-      // The key is the number of the event, and its type.
-      String type = new String(last[0], Long.BYTES, last[0].length - Long.BYTES, US_ASCII);
-      return (JournalEvent) new JournalSerializer().fromBinary(last[1], type);
     }
 
     /// The cluster that the backup names as its origin; 0 if the directory does not say.

@@ -80,6 +80,15 @@ record DirectoryManifest(
         number(lines[7]) != 0);
   }
 
+  /// As [#read], and null also for a file that [#readOrCreate] would reject.
+  static @Nullable DirectoryManifest readIfUnderstood(Path folder) throws IOException {
+    try {
+      return read(folder);
+    } catch (CheckedText.Damaged | OtherLayout _) {
+      return null;
+    }
+  }
+
   /// The manifest of a locked directory; a new one if the directory has no data.
   ///
   /// @throws InvalidSettings if it has data, and no manifest that this program can read

@@ -9,6 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sampo.config.ApplicationConf;
 import sampo.config.InvalidSettings;
+import sampo.datadir.StampedDirectory.Fault;
 import sampo.datadir.StampedDirectory.State;
 import sampo.raft.journal.JournalDamaged;
 import sampo.storage.Directories;
@@ -35,15 +36,6 @@ final class DirectoryRepair {
 
   private static final Logger LOGGER = LoggerFactory.getLogger("sampo.node");
 
-  private static final String FOREIGN =
-      "is not the last one of this member: it is another member's, or a copy";
-
-  private static final String UNKNOWN =
-      "is damaged: its file stamp, which says whose it is, is not what was written";
-
-  private static final String NO_ROOT = "is damaged: its file CURRENT is missing";
-  private static final String MISSING = "is missing";
-
   private static final Pattern CHECKPOINT = Pattern.compile("snapshot-.*-(\\d{1,18})-\\d+");
 
   private final Path folder;
@@ -65,10 +57,10 @@ final class DirectoryRepair {
   DirectoryManifest run() throws IOException {
     var journal = new StampedDirectory(DataDirectory.journal(folder));
     var store = new StampedDirectory(DataDirectory.store(folder));
-    String journalFault = fault(journal, manifest.log());
+    Fault journalFault = journal.fault(manifest.log());
     // A restored directory was unpacked over one that had been started once.
     if (manifest.isAsRestored() && journal.isAhead(0) && !store.isAhead(manifest.store())) {
-      journalFault = FOREIGN;
+      journalFault = Fault.FOREIGN;
     }
     long lastEvent = 0;
     try {
@@ -80,19 +72,19 @@ final class DirectoryRepair {
         throw new InvalidSettings(damage + ". " + DataDirectory.restore(folder));
       }
     }
-    if (journalFault != null && (journalFault.equals(FOREIGN) || !repairsJournal())) {
+    if (journalFault != null && (journalFault.state() == State.FOREIGN || !repairsJournal())) {
       throw new InvalidSettings(
           "the journal %s %s. It has the votes and the log of this member: bring the last one back;"
-                  .formatted(journal.folder(), journalFault)
+                  .formatted(journal.folder(), journalFault.text())
               + " if it is lost, "
               + DataDirectory.lost(folder));
     }
-    String storeFault = replaceableFault(store);
+    Fault storeFault = replaceableFault(store);
     boolean isMixed = !LevelDbCopy.otherManifests(store.folder()).isEmpty();
     if (storeFault != null) {
-      replaceStore(store, storeFault);
+      replaceStore(store, storeFault.text());
     }
-    var checked = journalFault == null ? manifest : replaceJournal(journal, journalFault);
+    var checked = journalFault == null ? manifest : replaceJournal(journal, journalFault.text());
     Path index = DataDirectory.journalIndex(folder);
     dropForeign(index, checked.log(), isMixed || lastCheckpoint(index) > lastEvent);
     dropForeign(DataDirectory.storeIndex(folder), checked.store(), isMixed);
@@ -100,8 +92,8 @@ final class DirectoryRepair {
   }
 
   /// @throws InvalidSettings if the store has a fault for which it may not be replaced
-  private @Nullable String replaceableFault(StampedDirectory store) throws IOException {
-    String fault = fault(store, store.isNew() ? 0 : manifest.store());
+  private @Nullable Fault replaceableFault(StampedDirectory store) throws IOException {
+    Fault fault = store.fault(store.isNew() ? 0 : manifest.store());
     try {
       if (fault == null) {
         LevelDbCheck.requireFiles(store.folder());
@@ -110,17 +102,18 @@ final class DirectoryRepair {
       fault = asDamage(failed);
     }
     if (fault != null && !mayReplaceStore(fault)) {
-      throw new InvalidSettings("the store %s %s. %s".formatted(store.folder(), fault, advice()));
+      throw new InvalidSettings(
+          "the store %s %s. %s".formatted(store.folder(), fault.text(), advice()));
     }
     return fault;
   }
 
   /// @throws IOException the failure, unless it proves damage
-  private static String asDamage(IOException failure) throws IOException {
+  private static Fault asDamage(IOException failure) throws IOException {
     if (IoFailure.of(failure) != IoFailure.DAMAGED) {
       throw failure;
     }
-    return "is damaged: " + IoFailure.text(failure);
+    return Fault.damaged(IoFailure.text(failure));
   }
 
   /// The highest event number in the names of Pekko's snapshots; 0 for none.
@@ -131,18 +124,6 @@ final class DirectoryRepair {
         .mapToLong(name -> Long.parseLong(name.group(1)))
         .max()
         .orElse(0);
-  }
-
-  /// The fault of a part; null if it can be used.
-  ///
-  /// @param number the number of the part in the manifest; 0 if the part has none yet
-  static @Nullable String fault(StampedDirectory part, long number) throws IOException {
-    return switch (part.state(number)) {
-      case OWN -> number != 0 && part.hasNoDatabase() ? NO_ROOT : part.damageFound(number);
-      case FOREIGN -> FOREIGN;
-      case UNKNOWN -> UNKNOWN;
-      case MISSING -> number == 0 ? null : MISSING;
-    };
   }
 
   /// Whether a damaged journal is replaced without an operator.
@@ -159,11 +140,11 @@ final class DirectoryRepair {
   }
 
   /// An operator moves a store away to get a new one, so a missing one needs no permission.
-  private boolean mayReplaceStore(String fault) {
-    return switch (fault) {
+  private boolean mayReplaceStore(Fault fault) {
+    return switch (fault.state()) {
       case FOREIGN -> false;
       case MISSING -> !manifest.isAsRestored();
-      default -> repairsStore();
+      case OWN, UNKNOWN -> repairsStore();
     };
   }
 

@@ -5,7 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 import sampo.config.ApplicationConf;
 import sampo.config.Identity;
 import sampo.config.InvalidSettings;
@@ -38,7 +37,7 @@ public final class IdleDirectory {
     if (new EtcdDirectory(member).hasData()) {
       return true;
     }
-    var manifest = manifest();
+    var manifest = DirectoryManifest.readIfUnderstood(member);
     if (manifest != null) {
       return (manifest.log() | manifest.store() | manifest.origin()) != 0 || manifest.isRemoved();
     }
@@ -51,7 +50,7 @@ public final class IdleDirectory {
     if (!hasData()) {
       return Disk.Vacant.EMPTY;
     }
-    var manifest = manifest();
+    var manifest = DirectoryManifest.readIfUnderstood(member);
     String note = Objects.requireNonNullElse(CheckedText.read(member.resolve(NOTE)), "").strip();
     if (manifest != null && manifest.isRemoved()) {
       return note.equals(LEFT)
@@ -67,7 +66,7 @@ public final class IdleDirectory {
 
   /// Whether the directory is that of a member with these ids.
   public boolean belongsTo(Identity identity) throws IOException {
-    var manifest = manifest();
+    var manifest = DirectoryManifest.readIfUnderstood(member);
     return manifest != null
         && manifest.cluster() == identity.clusterId()
         && manifest.member() == identity.member().value();
@@ -92,16 +91,8 @@ public final class IdleDirectory {
 
   /// The cluster whose member has its data here; 0 for none.
   public long clusterId() throws IOException {
-    var manifest = manifest();
+    var manifest = DirectoryManifest.readIfUnderstood(member);
     return manifest == null || manifest.isRemoved() ? 0 : manifest.cluster();
-  }
-
-  private @Nullable DirectoryManifest manifest() throws IOException {
-    try {
-      return DirectoryManifest.read(member);
-    } catch (CheckedText.Damaged | DirectoryManifest.OtherLayout notUnderstood) {
-      return null;
-    }
   }
 
   private List<Path> entries() throws IOException {

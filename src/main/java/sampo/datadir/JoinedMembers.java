@@ -33,12 +33,7 @@ final class JoinedMembers {
 
   /// The members; null if the file is missing or corrupt. Most startups do not need it.
   static @Nullable Membership read(Path member) throws IOException {
-    String text;
-    try {
-      text = CheckedText.read(member.resolve(FILE));
-    } catch (CheckedText.Damaged corrupt) {
-      return null;
-    }
+    String text = CheckedText.readIfIntact(member.resolve(FILE));
     return text == null ? null : decode(text);
   }
 

@@ -17,7 +17,6 @@ import org.slf4j.LoggerFactory;
 import sampo.storage.CFunction;
 import sampo.storage.Directories;
 import sampo.storage.IoFailure;
-import sampo.storage.OpenedDirectory;
 
 /// Folders and files that only the user of the member can read. They hold all keys and values.
 public final class PrivateFiles {
@@ -42,18 +41,7 @@ public final class PrivateFiles {
   /// Creates a folder and its missing parents, and makes them durable. An existing folder keeps its
   /// permissions.
   public static void createFolder(Path folder) throws IOException {
-    if (Directories.isDirectory(OpenedDirectory.require(folder))) {
-      return;
-    }
-    Path parent = folder.toAbsolutePath().getParent();
-    if (parent != null) {
-      createFolder(parent);
-    }
-    Files.createDirectory(folder);
-    restrict(folder, FOLDER);
-    if (parent != null) {
-      Directories.sync(parent);
-    }
+    Directories.create(folder, Directories.permissions(folder, "rwx------"));
   }
 
   /// Takes the permissions of all other users from a directory and everything in it. Only the owner

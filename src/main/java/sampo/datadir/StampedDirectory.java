@@ -49,6 +49,35 @@ record StampedDirectory(Path folder) {
     UNKNOWN
   }
 
+  /// Why a part cannot be used.
+  ///
+  /// @param text the rest of a sentence about the part
+  record Fault(State state, String text) {
+
+    static final Fault FOREIGN =
+        new Fault(
+            State.FOREIGN, "is not the last one of this member: it is another member's, or a copy");
+
+    static Fault damaged(String cause) {
+      return new Fault(State.OWN, "is damaged: " + cause);
+    }
+  }
+
+  /// Null if the part can be used; `expected` is as for [#state].
+  @Nullable Fault fault(long expected) throws IOException {
+    State state = state(expected);
+    if (state == State.OWN && expected != 0 && hasNoDatabase()) {
+      return Fault.damaged("its file CURRENT is missing");
+    }
+    return switch (state) {
+      case OWN -> damageFound(expected);
+      case FOREIGN -> Fault.FOREIGN;
+      case UNKNOWN ->
+          Fault.damaged("its file stamp, which says whose it is, is not what was written");
+      case MISSING -> expected == 0 ? null : new Fault(state, "is missing");
+    };
+  }
+
   /// @param expected the number in the manifest; 0 if the part has none yet
   State state(long expected) throws IOException {
     if (isEmpty()) {
@@ -81,7 +110,7 @@ record StampedDirectory(Path folder) {
   }
 
   /// Whether LevelDB would begin anew here. The journal has volumes, and the store is one database.
-  boolean hasNoDatabase() throws IOException {
+  private boolean hasNoDatabase() throws IOException {
     return !Directories.exists(folder.resolve("CURRENT")) && new Volumes(folder).all().isEmpty();
   }
 
@@ -94,14 +123,14 @@ record StampedDirectory(Path folder) {
   /// not count once the copy of another startup has been unpacked over the part.
   ///
   /// @param number that of the part in the manifest; 0 if it is unknown
-  @Nullable String damageFound(long number) throws IOException {
+  @Nullable Fault damageFound(long number) throws IOException {
     Path note = folder.resolve(DAMAGED);
     if (!Directories.exists(note)) {
       return null;
     }
     String[] parts = Files.readString(note).split(FOUND_IN, 2);
     return parts.length == 1 || number == 0 || parts[1].equals(DirectoryManifest.hex(number))
-        ? "is damaged, as was found before: " + parts[0]
+        ? new Fault(State.OWN, "is damaged, as was found before: " + parts[0])
         : null;
   }
 

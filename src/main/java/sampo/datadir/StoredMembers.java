@@ -99,7 +99,7 @@ public record StoredMembers(
   private static MemberTable readStore(Path directory, DirectoryManifest manifest)
       throws IOException {
     Path store = DataDirectory.store(directory);
-    if (DirectoryRepair.fault(new StampedDirectory(store), manifest.store()) != null) {
+    if (new StampedDirectory(store).fault(manifest.store()) != null) {
       return new MemberTable();
     }
     try (var backend = new StoreFiles(store).open(ApplicationConf.load())) {
@@ -110,12 +110,8 @@ public record StoredMembers(
   }
 
   private static @Nullable JsonObject read(Path directory) throws IOException {
-    try {
-      String text = CheckedText.read(directory.resolve(FILE));
-      return text == null ? null : JsonParser.parseString(text).getAsJsonObject();
-    } catch (CheckedText.Damaged corrupt) {
-      return null;
-    }
+    String text = CheckedText.readIfIntact(directory.resolve(FILE));
+    return text == null ? null : JsonParser.parseString(text).getAsJsonObject();
   }
 
   /// Null for the file of another member or cluster.

@@ -78,15 +78,17 @@ public final class Directories {
   }
 
   /// Creates a directory and its missing parents, and makes their entries durable.
-  public static void create(Path directory) throws IOException {
-    if (isDirectory(directory)) {
+  ///
+  /// @param attributes those of each new directory
+  public static void create(Path directory, FileAttribute<?>... attributes) throws IOException {
+    if (isDirectory(OpenedDirectory.require(directory))) {
       return;
     }
     Path parent = directory.toAbsolutePath().getParent();
     if (parent != null) {
-      create(parent);
+      create(parent, attributes);
     }
-    Files.createDirectories(directory);
+    Files.createDirectories(directory, attributes);
     if (parent != null) {
       sync(parent);
     }

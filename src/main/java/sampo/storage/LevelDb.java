@@ -122,14 +122,7 @@ final class LevelDb implements Backend {
   static LevelDb open(
       Factory factory, Path directory, Options options, Compactor compactor, long growthBytes) {
     try {
-      if (Directories.exists(directory) && !Directories.isDirectory(directory)) {
-        throw new BackendException(directory + " is not a directory");
-      }
-    } catch (IOException e) {
-      throw BackendException.of(directory, e);
-    }
-    try {
-      Directories.create(OpenedDirectory.require(directory));
+      Directories.create(directory);
       DbHandle.Opener opener = () -> DbHandle.open(factory, directory, options, growthBytes);
       return new LevelDb(directory, opener.open(), compactor, opener);
     } catch (IOException | RuntimeException e) {
@@ -198,6 +191,16 @@ final class LevelDb implements Backend {
     return stamp;
   }
 
+  /// Makes a call during which the database is not closed.
+  private <T extends @Nullable Object> T whileOpen(Supplier<T> call) {
+    long stamp = enter();
+    try {
+      return call.get();
+    } finally {
+      closing.unlockRead(stamp);
+    }
+  }
+
   @Override
   public void onFailure(Consumer<BackendException> listener) {
     failures = listener;
@@ -233,28 +236,20 @@ final class LevelDb implements Backend {
 
   @Override
   public byte @Nullable [] get(byte[] key) {
-    byte[] stored;
-    long stamp = enter();
-    try {
-      stored = fromCurrentFiles(() -> handle.db().get(key));
-    } catch (RuntimeException e) {
-      throw failed(e);
-    } finally {
-      closing.unlockRead(stamp);
-    }
+    byte[] stored = whileOpen(() -> fromCurrentFiles(() -> handle.db().get(key)));
     return stored == null ? null : checked(key, stored);
   }
 
   /// Reads from the tables, and tries again if the file of one is missing. The Java implementation
   /// does not lock the files in which it looks for a key, so a compaction may delete a file before
   /// it is opened. The rows are then in a newer file. Iterators do not have this problem.
-  private static <T extends @Nullable Object> T fromCurrentFiles(Supplier<T> read) {
+  private <T extends @Nullable Object> T fromCurrentFiles(Supplier<T> read) {
     for (int attempt = 1; ; attempt++) {
       try {
         return read.get();
       } catch (RuntimeException e) {
         if (!(e.getCause() instanceof FileNotFoundException) || attempt == MAX_ATTEMPTS) {
-          throw e;
+          throw failed(e);
         }
       }
     }
@@ -387,14 +382,7 @@ final class LevelDb implements Backend {
 
   @Override
   public Cursor cursor() {
-    long stamp = enter();
-    try {
-      var cursor = new DbCursor();
-      cursors.add(cursor);
-      return cursor;
-    } finally {
-      closing.unlockRead(stamp);
-    }
+    return whileOpen(DbCursor::new);
   }
 
   @Override
@@ -442,20 +430,18 @@ final class LevelDb implements Backend {
 
   @Override
   public long fileBytes(byte[] from, byte[] to) {
-    long stamp = enter();
-    try {
-      return fromCurrentFiles(() -> handle.db().getApproximateSizes(new Range(from, to))[0]);
-    } catch (RuntimeException e) {
-      throw failed(e);
-    } finally {
-      closing.unlockRead(stamp);
-    }
+    var range = new Range(from, to);
+    return whileOpen(() -> fromCurrentFiles(() -> handle.db().getApproximateSizes(range)[0]));
   }
 
   /// An iterator of LevelDB, which shows the rows as they were when it was created.
   private final class DbCursor implements Cursor {
     private final long compactions = endedCompactions.get();
     private final DBIterator rows = iterator();
+
+    DbCursor() {
+      cursors.add(this);
+    }
 
     @Override
     public void seek(byte[] key) {
@@ -469,12 +455,7 @@ final class LevelDb implements Backend {
 
     @Override
     public boolean visit(Visitor visitor) {
-      long stamp = enter();
-      try {
-        return LevelDb.this.visit(rows, visitor);
-      } finally {
-        closing.unlockRead(stamp);
-      }
+      return whileOpen(() -> LevelDb.this.visit(rows, visitor));
     }
 
     @Override

@@ -41,8 +41,8 @@ public final class LevelDbImage {
   private final Path links;
   private final Set<String> linked = new HashSet<>();
 
-  /// The name of the manifest, which changes when the database is reopened.
-  private String manifest;
+  /// The manifest of [#content]. It changes when the database is reopened.
+  private Path manifest;
 
   private Manifest content = new Manifest();
 
@@ -54,11 +54,7 @@ public final class LevelDbImage {
   public LevelDbImage(Path database, Path links) throws IOException {
     this.database = database;
     this.links = links;
-    this.manifest = currentManifest();
-  }
-
-  private String currentManifest() throws IOException {
-    return Files.readString(database.resolve(Filename.currentFileName())).strip();
+    this.manifest = DatabaseFiles.currentManifest(database);
   }
 
   /// Links the tables that exist now, so that [#take] has little to do. Writes may continue.
@@ -112,15 +108,15 @@ public final class LevelDbImage {
 
   /// @return false if the manifest has bytes after its last whole record, or was just replaced
   private boolean readManifest() throws IOException {
-    String current = currentManifest();
+    Path current = DatabaseFiles.currentManifest(database);
     if (!current.equals(manifest)) {
       manifest = current;
       content = new Manifest();
     }
     try {
-      return content.read(database.resolve(manifest)) && manifest.equals(currentManifest());
+      return content.read(manifest) && manifest.equals(DatabaseFiles.currentManifest(database));
     } catch (NoSuchFileException missing) {
-      if (manifest.equals(currentManifest())) {
+      if (manifest.equals(DatabaseFiles.currentManifest(database))) {
         throw missing;
       }
       return false;

@@ -171,6 +171,18 @@ public final class RecordLog implements AutoCloseable {
     }
   }
 
+  /// The last record of a volume's database; null if it has none. It reads all of them.
+  public static @Nullable NumberedRecord lastOf(Backend volume) {
+    var last = new NumberedRecord[1];
+    volume.scan(
+        new byte[0],
+        (key, value) -> {
+          last[0] = record(key, value);
+          return true;
+        });
+    return last[0];
+  }
+
   /// The number of the last record; 0 if there was never one.
   public long last() {
     return last;

@@ -106,7 +106,7 @@ class BackendTest {
     Path file = Files.writeString(directory.resolve("file"), "text");
     assertThatThrownBy(() -> kind.open.apply(file))
         .isInstanceOf(BackendException.class)
-        .hasMessage(file + " is not a directory");
+        .hasMessageStartingWith(file + " is not a directory: give another --data-dir");
   }
 
   @ParameterizedTest

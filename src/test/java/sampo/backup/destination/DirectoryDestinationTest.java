@@ -47,7 +47,9 @@ final class DirectoryDestinationTest implements DestinationContract {
   @Test
   void aDirectoryThatExistsMayHaveAnOddName() throws IOException {
     Path odd = Files.createDirectory(directory.resolve("${NAME} "));
-    assertThat(Location.parse(odd.toString())).isEqualTo(new Location.Directory(odd));
+    for (Path path : List.of(odd, odd.resolve("new"))) {
+      assertThat(Location.parse(path.toString())).isEqualTo(new Location.Directory(path));
+    }
   }
 
   @Test
@@ -109,6 +111,7 @@ final class DirectoryDestinationTest implements DestinationContract {
         "$HOME/backups",
         "/backups/$(POD_NAME)",
         "{{ backups }}",
+        "/backups # nightly",
         "\"/backups\"",
         "/backups\r",
         "s3://abc/../x",
