@@ -291,12 +291,13 @@ final class LifeChecker {
     }
   }
 
-  /// Whether its location records the cluster of its flags, and that this member and a silent one
-  /// have run.
+  /// Whether its location records the cluster or the members of its flags, and that this member and
+  /// a silent one have run.
   private static boolean isWarned(LifeHost host, StartupFlags flags, Set<String> silent) {
     var record = newestRecord(host, flags).orElseThrow();
-    return host.location.records.stream()
-            .anyMatch(each -> each.clusterId() == flags.cluster().clusterId())
+    return (record.addresses().equals(LifeDirectory.addresses(flags.cluster().membership()))
+            || host.location.records.stream()
+                .anyMatch(each -> each.clusterId() == flags.cluster().clusterId()))
         && !record.unstarted().contains(host.address)
         && silent.stream()
             .anyMatch(
