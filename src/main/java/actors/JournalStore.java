@@ -33,7 +33,6 @@ import sampo.raft.journal.JournalFiles;
 import sampo.raft.journal.JournalIndex;
 import sampo.raft.journal.JournalSettings;
 import sampo.storage.Directories;
-import sampo.storage.RecordLog;
 import sampo.storage.Volumes;
 
 /// Stores the log, the term and the vote on disk with Pekko Persistence: one event for each write
@@ -149,13 +148,18 @@ public final class JournalStore
   private final Listener listener;
   private final JournalDeadline deadline;
 
+  /// The number of the first event that the disk had at the startup.
+  private final long firstEvent;
+
   private JournalStore(
       ActorContext<Message> context,
       JournalSettings settings,
+      long firstEvent,
       Applied applied,
       ActorRef<Raft.Message> raft,
       Listener listener) {
     super(PersistenceId.ofUniqueId(PERSISTENCE_ID));
+    this.firstEvent = firstEvent;
     this.context = context;
     this.settings = settings;
     this.applied = applied;
@@ -172,8 +176,10 @@ public final class JournalStore
     return Behaviors.setup(
         context -> {
           Directories.create(settings.directory());
-          JournalFiles.check(new Volumes(settings.directory()).newestLogs());
-          var store = new JournalStore(context, settings, applied, raft, listener);
+          var volumes = new Volumes(settings.directory());
+          JournalFiles.check(volumes.newestLogs());
+          long first = volumes.own().keySet().stream().findFirst().orElse(1L);
+          var store = new JournalStore(context, settings, first, applied, raft, listener);
           context.watch(store.reader);
           if (settings.writeTimeout().isPositive()) {
             context.watch(context.spawn(store.deadline.watch().unsafeCast(), "deadline"));
@@ -338,8 +344,7 @@ public final class JournalStore
   /// Checks the last event against the sequence number that the plugin has stored, and against the
   /// applied index of the key-value store: lost events at the end of the journal leave no gap.
   private void onRecoveryCompleted(JournalIndex index) {
-    long first = RecordLog.first(settings.directory());
-    var start = index.pastLostEvents(first, applied.last().index(), applied.membership());
+    var start = index.pastLostEvents(firstEvent, applied.last().index(), applied.membership());
     long written = lastSequenceNumber(context);
     if (written != index.number()) {
       throw new JournalDamaged(

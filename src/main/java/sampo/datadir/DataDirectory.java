@@ -17,6 +17,7 @@ import sampo.raft.Membership;
 import sampo.storage.BackendException;
 import sampo.storage.Directories;
 import sampo.storage.IoFailure;
+import sampo.storage.LevelDbCopy;
 import sampo.storage.OpenedDirectory;
 import sampo.util.time.Time;
 
@@ -97,27 +98,27 @@ public final class DataDirectory implements AutoCloseable {
   ///   message says why and what to do
   public static DataDirectory claim(Settings settings, Time time) {
     Path folder = of(settings.dataDir());
-    DirectoryLock lock = null;
     try {
       prepare(folder, settings);
-      lock = DirectoryLock.acquire(folder, "another member");
-      requireNoSecondCluster(folder);
-      var claimed = new DataDirectory(folder, DirectoryOwner.find(folder, settings), lock, time);
-      claimed.received.putInPlace();
-      claimed.manifest = claimed.repair().run();
-      if (!claimed.owner.manifest().hasRun() || !settings.security().peers().isForAllUrls()) {
-        StoredSecrets.begin(folder);
+      var lock = DirectoryLock.acquire(folder, "another member");
+      try {
+        requireNoSecondCluster(folder);
+        var claimed = new DataDirectory(folder, DirectoryOwner.find(folder, settings), lock, time);
+        claimed.received.putInPlace(claimed.manifest.store());
+        claimed.manifest = claimed.repair().run();
+        if (!claimed.owner.manifest().hasRun() || !settings.security().peers().isForAllUrls()) {
+          StoredSecrets.begin(folder);
+        }
+        PrivateFiles.restrictAll(folder);
+        claimed.manifest.write(folder);
+        claimed.opened.add(new OpenedDirectory(folder));
+        return claimed;
+      } catch (IOException | RuntimeException refused) {
+        lock.close();
+        throw refused;
       }
-      PrivateFiles.restrictAll(folder);
-      claimed.manifest.write(folder);
-      claimed.opened.add(new OpenedDirectory(folder));
-      return claimed;
     } catch (IOException e) {
-      close(lock);
       throw new InvalidSettings(IoFailure.explain(folder, e));
-    } catch (RuntimeException refused) {
-      close(lock);
-      throw refused;
     }
   }
 
@@ -274,7 +275,7 @@ public final class DataDirectory implements AutoCloseable {
     var random = new SecureRandom();
     try {
       long log = number(random);
-      long store = number(random);
+      long store = (LevelDbCopy.opening(store(folder)) << 32) | (number(random) & 0xffff_ffffL);
       // The journal comes second, see DirectoryRepair.
       new StampedDirectory(store(folder)).stamp(store, manifest.store());
       new StampedDirectory(storeIndex(folder)).stamp(store, manifest.store());
@@ -334,12 +335,6 @@ public final class DataDirectory implements AutoCloseable {
   public void close() {
     members.close();
     opened.forEach(OpenedDirectory::close);
-    close(lock);
-  }
-
-  private static void close(@Nullable DirectoryLock lock) {
-    if (lock != null) {
-      lock.close();
-    }
+    lock.close();
   }
 }

@@ -58,7 +58,7 @@ public record DirectoryBackup(BackupFile file, Instant time, List<String> notes)
 
   /// The store in a data directory, in its `member`, or the directory itself if it is a store.
   ///
-  /// @throws IOException if it is a member's directory without a store
+  /// @throws IOException if it is a member's directory without a store, or with another's
   public static Optional<Path> findStore(Path given) throws IOException {
     if (!Directories.isDirectory(given)) {
       return Optional.empty();
@@ -69,6 +69,14 @@ public record DirectoryBackup(BackupFile file, Instant time, List<String> notes)
       }
       Path store = DataDirectory.store(member);
       if (LevelDbCopy.hasFiles(store)) {
+        var manifest = DirectoryManifest.readIfUnderstood(member);
+        var stamped = new StampedDirectory(store);
+        var fault = manifest == null ? null : stamped.fault(manifest.store());
+        if (fault != null && stamped.isProvenForeign(fault)) {
+          throw new IOException(
+              "%s %s. %s. To restore that store all the same, give its own path"
+                  .formatted(store, fault.text(), REMEDY));
+        }
         return Optional.of(store);
       }
       if (Directories.exists(member.resolve(DirectoryManifest.FILE))) {
@@ -109,7 +117,7 @@ public record DirectoryBackup(BackupFile file, Instant time, List<String> notes)
 
     DirectoryBackup read(OptionalLong wanted) throws IOException {
       var copy = new LevelDbCopy(source);
-      requireSpace(2 * copy.bytes());
+      requireSpace(2 * Directories.size(source));
       progress.accept("copying and verifying the store", copy::bytesRead);
       Loss loss = copy.assemble(work.resolve("store.files"), work.resolve("store"));
       progress.accept("reading the revisions", () -> 0);

@@ -36,6 +36,9 @@ final class DirectoryRepair {
 
   private static final Logger LOGGER = LoggerFactory.getLogger("sampo.node");
 
+  private static final String FINISH_COPY =
+      "Finish the copy, or bring the last store back. If it is lost: ";
+
   private static final Pattern CHECKPOINT = Pattern.compile("snapshot-.*-(\\d{1,18})-\\d+");
 
   private final Path folder;
@@ -102,8 +105,9 @@ final class DirectoryRepair {
       fault = asDamage(failed);
     }
     if (fault != null && !mayReplaceStore(fault)) {
+      String advice = store.isProvenForeign(fault) ? FINISH_COPY + rebuild() : advice();
       throw new InvalidSettings(
-          "the store %s %s. %s".formatted(store.folder(), fault.text(), advice()));
+          "the store %s %s. %s".formatted(store.folder(), fault.text(), advice));
     }
     return fault;
   }
@@ -198,7 +202,11 @@ final class DirectoryRepair {
     }
     return DataDirectory.restore(folder)
         + ", and changes nothing here: run that first, because the journal may be damaged too. "
-        + "Move %s and %s to another place and keep them, never the journal: the next start makes"
+        + rebuild();
+  }
+
+  private String rebuild() {
+    return "Move %s and %s to another place and keep them, never the journal: the next start makes"
             .formatted(DataDirectory.store(folder), DataDirectory.storeIndex(folder))
         + " the store again from the log, or takes it from another member. If the log was compacted"
         + " and there is no other member, restore a backup into another --data-dir";

@@ -160,12 +160,8 @@ final class EtcdDirectory {
   /// Whether etcdutl has written its Raft snapshot, which it does after the log.
   private static boolean hasSnapFile(Path directory) throws IOException {
     Path snap = directory.resolve("snap");
-    if (!Directories.isDirectory(snap)) {
-      return false;
-    }
-    try (Stream<Path> files = Files.list(snap)) {
-      return files.anyMatch(file -> file.toString().endsWith(".snap"));
-    }
+    return Directories.isDirectory(snap)
+        && Directories.list(snap).stream().anyMatch(file -> file.toString().endsWith(".snap"));
   }
 
   /// The directories of one restore have equal data, so each member can start with any of them.

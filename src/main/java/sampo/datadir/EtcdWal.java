@@ -16,7 +16,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import sampo.storage.Directories;
 
 /// The log of an etcd (etcd: `server/storage/wal`): its records, and whether an etcd has written
@@ -82,12 +81,10 @@ final class EtcdWal {
     if (!Directories.isDirectory(directory)) {
       return List.of();
     }
-    try (Stream<Path> files = Files.list(directory)) {
-      return files
-          .filter(file -> file.getFileName().toString().matches("[0-9a-f]{16}-[0-9a-f]{16}[.]wal"))
-          .sorted()
-          .toList();
-    }
+    return Directories.list(directory).stream()
+        .filter(file -> file.getFileName().toString().matches("[0-9a-f]{16}-[0-9a-f]{16}[.]wal"))
+        .sorted()
+        .toList();
   }
 
   private boolean isUnused(Path file) throws IOException {

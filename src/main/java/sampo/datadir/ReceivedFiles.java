@@ -17,7 +17,6 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -71,16 +70,12 @@ final class ReceivedFiles implements FileTransfer.Target {
 
   @Override
   public @Nullable MemberId lastSender() throws IOException {
-    return tables().stream()
+    return Directories.list(partial).stream()
         .map(table -> table.getFileName().toString())
         .filter(TABLE.asMatchPredicate())
         .map(name -> new MemberId(HexFormat.fromHexDigitsToLong(name, 0, 16)))
         .findAny()
         .orElse(null);
-  }
-
-  private List<Path> tables() throws IOException {
-    return Directories.list(partial);
   }
 
   @Override
@@ -90,7 +85,7 @@ final class ReceivedFiles implements FileTransfer.Target {
     Set<Path> wanted =
         listing.files().stream().map(file -> pathOf(sender, file)).collect(Collectors.toSet());
     long missing = listing.bytes();
-    for (Path table : tables()) {
+    for (Path table : Directories.list(partial)) {
       if (wanted.contains(table)) {
         missing -= Files.size(table);
       } else {

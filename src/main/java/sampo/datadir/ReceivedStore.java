@@ -161,10 +161,14 @@ public final class ReceivedStore implements AutoCloseable {
   private synchronized void awaitRestore() {}
 
   /// Puts an accepted store into its place, and deletes one that was not accepted.
-  void putInPlace() throws IOException {
+  ///
+  /// @param stamp as for [#accept]. A store with another one is left from other data
+  void putInPlace(long stamp) throws IOException {
     Directories.delete(received);
     Directories.delete(SentFiles.directory(member));
-    if (Directories.exists(next)) {
+    if (new StampedDirectory(next).state(stamp) != StampedDirectory.State.OWN) {
+      Directories.delete(next);
+    } else {
       Directories.delete(DataDirectory.store(member));
       Directories.delete(DataDirectory.storeIndex(member));
       moveCheckpoint();

@@ -8,6 +8,7 @@ import java.util.HexFormat;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import sampo.storage.Directories;
+import sampo.storage.LevelDbCopy;
 import sampo.storage.OpenedDirectory;
 import sampo.storage.Volumes;
 
@@ -16,7 +17,8 @@ import sampo.storage.Volumes;
 ///
 /// Every start gives all parts a new number, so an older copy of a part is recognized too. The
 /// parts get it before the manifest does. After a crash in between, a part still names the number
-/// before, which the manifest has.
+/// before, which the manifest has. The upper half of a store's number is LevelDB's opening, so that
+/// the stamp does not vouch for the files of another store. It is random up to 0.6.0.
 ///
 /// @param folder the folder of the part
 record StampedDirectory(Path folder) {
@@ -66,8 +68,15 @@ record StampedDirectory(Path folder) {
   /// Null if the part can be used; `expected` is as for [#state].
   @Nullable Fault fault(long expected) throws IOException {
     State state = state(expected);
-    if (state == State.OWN && expected != 0 && hasNoDatabase()) {
+    // LevelDB would begin anew. The journal has volumes, and the store is one database.
+    boolean isStamped = state == State.OWN && expected != 0;
+    if (isStamped
+        && !Directories.exists(folder.resolve("CURRENT"))
+        && new Volumes(folder).all().isEmpty()) {
       return Fault.damaged("its file CURRENT is missing");
+    }
+    if (isStamped && LevelDbCopy.isDisplaced(folder, expected >>> Integer.SIZE)) {
+      return new Fault(State.FOREIGN, "has the files stamp and CURRENT of two different stores");
     }
     return switch (state) {
       case OWN -> damageFound(expected);
@@ -76,6 +85,11 @@ record StampedDirectory(Path folder) {
           Fault.damaged("its file stamp, which says whose it is, is not what was written");
       case MISSING -> expected == 0 ? null : new Fault(state, "is missing");
     };
+  }
+
+  /// Whether a fault proves that the files are another's, which a lost stamp does not.
+  boolean isProvenForeign(Fault fault) throws IOException {
+    return fault.state == State.FOREIGN && !CheckedText.isUnwritten(folder.resolve(FILE));
   }
 
   /// @param expected the number in the manifest; 0 if the part has none yet
@@ -107,11 +121,6 @@ record StampedDirectory(Path folder) {
     return state(expected) == State.OWN
         && !CheckedText.isUnwritten(folder.resolve(FILE))
         && !Files.readString(folder.resolve(FILE)).startsWith(DirectoryManifest.hex(expected));
-  }
-
-  /// Whether LevelDB would begin anew here. The journal has volumes, and the store is one database.
-  private boolean hasNoDatabase() throws IOException {
-    return !Directories.exists(folder.resolve("CURRENT")) && new Volumes(folder).all().isEmpty();
   }
 
   boolean isEmpty() throws IOException {

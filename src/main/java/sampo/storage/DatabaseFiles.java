@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.iq80.leveldb.impl.Filename;
+import org.jspecify.annotations.Nullable;
 
 /// One listing of the directory of a LevelDB database: its files of each kind, by their numbers.
 ///
@@ -35,6 +36,9 @@ record DatabaseFiles(
 
   /// Earlier releases read numbers of up to 18 digits, which last for a million openings.
   private static final long MAX_OPENING = opening(999_999_999_999_999_999L) - 1;
+
+  /// Two openings that are further apart are of two databases, or have hundreds between them.
+  static final long SAME_DATABASE = 1 << 16;
 
   private static final Pattern NUMBERED =
       Pattern.compile("MANIFEST-(\\d{1,18})|(\\d{1,18})\\.(log|sst)");
@@ -94,12 +98,21 @@ record DatabaseFiles(
           return newest.getValue();
         }
       }
-      if (!name.matches("MANIFEST-\\d+\n")) {
+      if (!name.matches("MANIFEST-\\d{1,18}\n")) {
         throw new CorruptFile(current, "names no manifest");
       }
       return directory.resolve(name.strip());
     } catch (NoSuchFileException _) {
       throw CorruptFile.missing(current);
+    }
+  }
+
+  /// As [#currentManifest]; null in place of [CorruptFile].
+  static @Nullable Path currentManifestOrNull(Path directory) throws IOException {
+    try {
+      return currentManifest(directory);
+    } catch (CorruptFile _) {
+      return null;
     }
   }
 

@@ -53,19 +53,21 @@ public final class LevelDbCopy {
   /// The manifests in a database that are of another database, or of another of its openings. A
   /// copy that deletes nothing leaves them, and so does a crash during an opening.
   public static List<Path> otherManifests(Path directory) throws IOException {
-    var files = DatabaseFiles.in(directory);
-    var others = new ArrayList<>(files.manifests().values());
-    try {
-      others.removeAll(files.ownManifests(directory));
-      return others;
-    } catch (CorruptFile _) {
-      return List.of();
-    }
+    var others = new ArrayList<>(DatabaseFiles.in(directory).manifests().values());
+    return others.remove(DatabaseFiles.currentManifestOrNull(directory)) ? others : List.of();
   }
 
-  /// The approximate size of the files that [#assemble] would copy now.
-  public long bytes() throws IOException {
-    return Directories.size(source);
+  /// The opening that `CURRENT` names, see [DatabaseFiles]; 0 if it is unknown.
+  public static long opening(Path directory) throws IOException {
+    Path current = DatabaseFiles.currentManifestOrNull(directory);
+    return current == null ? 0 : DatabaseFiles.opening(DatabaseFiles.numberOf(current));
+  }
+
+  /// Whether a directory has a manifest of an opening, while `CURRENT` is of another database.
+  public static boolean isDisplaced(Path directory, long opening) throws IOException {
+    return Math.abs(opening(directory) - opening) > DatabaseFiles.SAME_DATABASE
+        && otherManifests(directory).stream()
+            .anyMatch(file -> DatabaseFiles.opening(DatabaseFiles.numberOf(file)) == opening);
   }
 
   /// The size of the files that are copied and verified so far. Thread-safe.

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// - It counts only for the log with the same random id, which changes at each opening. A log that
 ///   replaces a lost one has another id, or none if an earlier release has made it.
 /// - Each volume that an opening writes has a *mark*, an empty file with that id as its name.
-///   Earlier releases write no marks, and keep the id.
+///   Earlier releases write no marks, and keep the id. Its mark has a byte, and is never deleted,
+///   so that a copy from before an upgrade can be put back.
 /// - Without the files nothing is known, and nothing is lost.
 final class LogEnd {
 
@@ -49,10 +50,6 @@ final class LogEnd {
     this.id = own.remaining() == Long.BYTES ? own.getLong() : 0;
     ByteBuffer end = read(path);
     this.known = end.remaining() == 2 * Long.BYTES && end.getLong() == id ? end.getLong() : 0;
-  }
-
-  Path directory() {
-    return directory;
   }
 
   /// Empty if the file is missing or corrupt.
@@ -118,8 +115,10 @@ final class LogEnd {
   /// @param last the number of its last record, which is on the disk
   synchronized void begin(Path newest, long last) throws IOException {
     // Without marks a volume counts for each id, and with the new mark alone it would not.
-    mark(newest);
     List<Path> earlier = marks(newest);
+    if (id != 0 && !earlier.contains(markOf(newest, id))) {
+      Files.write(markOf(newest, id), new byte[1]);
+    }
     id = new SecureRandom().nextLong() | 1;
     mark(newest);
     Directories.sync(newest);
@@ -129,10 +128,14 @@ final class LogEnd {
       idFile.getFD().sync();
     }
     Directories.sync(directory);
+    // A copy that was made of hard links would share the file.
+    Files.deleteIfExists(path);
     file = new RandomAccessFile(path.toFile(), "rw");
     write(last);
     for (Path mark : earlier) {
-      Files.delete(mark);
+      if (Files.size(mark) == 0) {
+        Files.delete(mark);
+      }
     }
   }
 

@@ -3,6 +3,7 @@ package sampo.storage;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static sampo.storage.DatabaseFiles.CURRENT;
 import static sampo.storage.DatabaseFiles.FIRST_MANIFEST;
+import static sampo.storage.DatabaseFiles.opening;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -154,14 +155,20 @@ final class Preflight {
         : new IOException(failure);
   }
 
-  /// The state with the most writes, and of these the oldest.
+  /// The state with the most writes, and of these the oldest. Only the manifest of step 5 names the
+  /// log of an earlier opening. Any other old one may be of a copy whose opening has the same
+  /// number.
   private static Preflight choose(Path directory, DatabaseFiles files) throws IOException {
     Preflight best = null;
     var faults = new ArrayList<CorruptFile>();
-    for (Path file : files.ownManifests(directory)) {
+    List<Path> own = files.ownManifests(directory);
+    for (Path file : own) {
       try {
         var state = read(directory, files, file);
-        best = best == null || state.lastSequence > best.lastSequence ? state : best;
+        boolean counts =
+            file.equals(own.getLast())
+                || opening(state.manifest.oldestLog()) < opening(DatabaseFiles.numberOf(file));
+        best = counts && (best == null || state.lastSequence > best.lastSequence) ? state : best;
       } catch (CorruptFile fault) {
         faults.add(fault);
       }

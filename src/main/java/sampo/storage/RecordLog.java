@@ -106,7 +106,7 @@ public final class RecordLog implements AutoCloseable {
     this.opener = opener;
     this.volumeBytes = volumeBytes;
     var found = new Volumes(directory);
-    this.end = found.end();
+    this.end = found.end;
     this.last = found.requireLast();
     var own = found.own();
     own.forEach((first, folder) -> volumes.put(first, new Volume(first, folder)));
@@ -159,16 +159,6 @@ public final class RecordLog implements AutoCloseable {
 
   private static boolean isDeleted(Path folder) {
     return folder.toString().endsWith(DELETED);
-  }
-
-  /// The number of the first record of a log that is closed or open; 1 if it has none.
-  public static long first(Path directory) {
-    try {
-      var own = new Volumes(directory).own();
-      return own.isEmpty() ? 1 : own.firstKey();
-    } catch (IOException e) {
-      throw BackendException.of(directory, e);
-    }
   }
 
   /// The last record of a volume's database; null if it has none. It reads all of them.

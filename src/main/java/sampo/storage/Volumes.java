@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 public final class Volumes {
 
   private final NavigableMap<Long, Path> all = new TreeMap<>();
-  private final LogEnd end;
+  private final Path directory;
+  final LogEnd end;
 
   /// @param directory that of the log; it need not exist
   public Volumes(Path directory) throws IOException {
@@ -32,6 +33,7 @@ public final class Volumes {
         all.put(Long.valueOf(name), entry);
       }
     }
+    this.directory = directory;
     this.end = new LogEnd(directory);
   }
 
@@ -42,10 +44,6 @@ public final class Volumes {
 
   private Path directoryOf(long first) {
     return Objects.requireNonNull(all.get(first));
-  }
-
-  LogEnd end() {
-    return end;
   }
 
   /// The volumes that make up the log.
@@ -139,8 +137,9 @@ public final class Volumes {
     long last = first == null ? 0 : last(first);
     if (last < end.known() && (first == null || !wasCopiedWhileOpen(first))) {
       throw new CorruptFile(
-          first == null ? end.directory() : directoryOf(first),
-          "ends with record %d, but %d were written: files were removed, shortened or replaced"
+          first == null ? directory : directoryOf(first),
+          ("ends with record %d, but %d were written: files were removed, shortened or replaced, or"
+                  + " the next record is not what was written")
               .formatted(last, end.known()));
     }
     return last;

@@ -123,19 +123,11 @@ final class WholeRows {
   /// @param files the logs and the intact tables in the directory, by their names
   /// @throws CorruptFile if nothing says which of the manifests counts
   static WholeRows of(Path directory, Map<String, RowFile> files) throws IOException {
-    var listed = DatabaseFiles.in(directory);
-    List<Path> all = List.copyOf(listed.manifests().values());
-    Path manifest;
-    try {
-      manifest = DatabaseFiles.currentManifest(directory);
-    } catch (CorruptFile _) {
-      manifest = all.size() == 1 ? all.getFirst() : null;
-    }
-    Path named = manifest;
-    var rows =
-        new WholeRows(
-            directory, files, all.stream().anyMatch(one -> one.equals(named)) ? named : null);
-    var others = all.stream().filter(one -> !one.equals(named)).map(Path::getFileName).toList();
+    var all = new ArrayList<>(DatabaseFiles.in(directory).manifests().values());
+    Path current = DatabaseFiles.currentManifestOrNull(directory);
+    Path named = current == null && all.size() == 1 ? all.getFirst() : current;
+    var rows = new WholeRows(directory, files, all.remove(named) ? named : null);
+    var others = all.stream().map(Path::getFileName).toList();
     if (rows.newest.log == 0 && !others.isEmpty()) {
       throw new CorruptFile(
           DatabaseFiles.CURRENT,

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.stream.Stream;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import sampo.backup.bolt.Samples;
 import sampo.backup.file.BackupFile;
@@ -28,6 +30,7 @@ import sampo.raft.Membership;
 import sampo.storage.BackendException;
 import sampo.storage.Directories;
 import sampo.storage.IoFailure;
+import sampo.storage.LevelDbCopy;
 import sampo.storage.NativeLevelDb;
 import sampo.storage.RecordLog;
 
@@ -376,6 +379,32 @@ class DataDirectoryTest {
     live();
     Files.delete(member(part, "stamp"));
     assertRefused().hasMessageContainingAll(part, "is another member's, or a copy");
+  }
+
+  /// A copy over another store has ended before that store, or before its file `CURRENT`.
+  @ParameterizedTest
+  @CsvSource({"stamp CURRENT, is not the last one", "CURRENT, of two different stores"})
+  void aStoreThatAnInterruptedCopyHasLeftIsNeitherServedNorRestored(String left, String cause)
+      throws IOException {
+    live();
+    Path other = Files.move(member("store"), folder.resolve("other"));
+    // The openings of two new databases are random, and may be close.
+    do {
+      Directories.delete(member());
+      live();
+    } while (Math.abs(LevelDbCopy.opening(other) - LevelDbCopy.opening(member("store"))) < 1 << 17);
+    for (Path file : Directories.list(other)) {
+      String name = file.getFileName().toString();
+      if (left.contains(name) || !Files.exists(member("store", name))) {
+        Files.copy(file, member("store", name), StandardCopyOption.REPLACE_EXISTING);
+      }
+    }
+    assertRefused()
+        .hasMessageContainingAll(cause, "Finish the copy")
+        .hasMessageNotContaining("snapshot restore");
+    assertThatThrownBy(() -> DirectoryBackup.findStore(folder))
+        .hasMessageContainingAll(cause, "give its own path");
+    assertThat(DirectoryBackup.findStore(member("store"))).contains(member("store"));
   }
 
   @Test

@@ -110,6 +110,14 @@ final class ReceivedStoreTest {
   }
 
   @Test
+  void aStoreThatWasAcceptedForOtherDataIsNotUsed() throws IOException {
+    accept();
+    new StampedDirectory(member("store.next")).stamp(1, 1);
+
+    assertStartsWith(OLD);
+  }
+
+  @Test
   void aCrashWhileTheStoreArrivesLeavesTheOldOne() throws IOException {
     accept();
     Files.move(member("store.next"), member("store.received"));

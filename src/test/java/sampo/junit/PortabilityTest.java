@@ -32,7 +32,7 @@ import sampo.datadir.RestoredDirectory;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.storage.Directories;
-import sampo.storage.RecordLog;
+import sampo.storage.Volumes;
 
 /// Embedded members and `@Sampo` on any operating system, with nothing but a JDK.
 ///
@@ -144,9 +144,13 @@ final class PortabilityTest {
               var key = ByteString.copyFromUtf8("k" + written);
               node.kv().put(PutRequest.newBuilder().setKey(key).setValue(VALUE).build()).join();
               written++;
-              return members.stream()
-                  .map(member -> DataDirectory.journal(DataDirectory.of(member.dataDir())))
-                  .allMatch(journal -> RecordLog.first(journal) > FIRST_RECORDS);
+              for (Settings member : members) {
+                var journal = DataDirectory.journal(DataDirectory.of(member.dataDir()));
+                if (new Volumes(journal).all().firstKey() <= FIRST_RECORDS) {
+                  return false;
+                }
+              }
+              return true;
             });
   }
 

@@ -237,7 +237,7 @@ final class MissingFilesTest {
   void aLogOfRecordsWithAGapBeginsAfterIt() throws IOException {
     append(8);
     cut(files(".log").getFirst(), 1500);
-    assertThat(RecordLog.first(directory.resolve("journal"))).isEqualTo(3);
+    assertThat(new Volumes(directory.resolve("journal")).own().firstKey()).isEqualTo(3);
     moveVolumeAway(5);
     var numbers = new ArrayList<Long>();
     try (var log = openLog()) {

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.iq80.leveldb.impl.Filename;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -206,6 +207,61 @@ final class MixedFilesTest {
     unpack(copy);
     try (var log = openLog()) {
       assertThat(types(log, 1)).containsExactly("a", "b", "c", "d", "e");
+    }
+  }
+
+  /// Two copies of a database may draw the same number for an opening.
+  @Test
+  void aLongerHistoryWithTheSameOpeningDoesNotOutrankTheCurrentOne() throws IOException {
+    try (var store = openStore()) {
+      put(store, "abandoned");
+    }
+    Path store = member.resolve("store");
+    long number = DatabaseFiles.in(store).manifests().lastKey() + 100;
+    Files.createFile(store.resolve(Filename.logFileName(number + 1)));
+    Manifest.withoutTables(number + 1, 0).makeCurrent(store, number);
+    assertThat(LevelDbCopy.otherManifests(store)).hasSize(1);
+    try (var last = openStore()) {
+      assertThat(keys(last)).isEmpty();
+    }
+  }
+
+  @Test
+  void aCopyWithoutMarksCanBePutBackAfterOpeningsThatWriteThem() throws IOException {
+    try (var log = openLog()) {
+      Stream.of("a", "b", "c").forEach(type -> append(log, type));
+    }
+    var old = copyOf(member);
+    old.keySet().removeIf(file -> file.toString().matches(".*(\\.opening|previous)"));
+    Directories.delete(member);
+    unpack(old);
+    openLog().close();
+    try (var log = openLog()) {
+      append(log, "d");
+    }
+    unpack(old);
+    try (var log = openLog()) {
+      assertThat(types(log, 1)).containsExactly("a", "b", "c");
+    }
+  }
+
+  @Test
+  void aCopyOfHardLinksOpensAfterTheOriginalHasGoneOn() throws IOException {
+    try (var log = openLog()) {
+      append(log, "a");
+    }
+    Path links = root.resolve("links");
+    for (Path file : copyOf(member).keySet()) {
+      Files.createDirectories(links.resolve(file).getParent());
+      Files.createLink(links.resolve(file), member.resolve(file));
+    }
+    try (var log = openLog()) {
+      append(log, "b");
+    }
+    Directories.delete(member);
+    Files.move(links, member);
+    try (var log = openLog()) {
+      assertThat(types(log, 1)).containsExactly("a");
     }
   }
 
