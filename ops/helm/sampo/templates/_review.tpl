@@ -86,15 +86,16 @@ of the numbers in files; the integers of --set are exact. The password counts on
 {{- $rbac := .Values.auth.rbac }}
 {{- $client := .Values.auth.client }}
 {{- $token := .Values.auth.token }}
+{{- $demands := has (dig "allowNoneAuthentication" "" $rbac | toString | lower) (list "false" "no") }}
 {{- if not (include "sampo.hasRoot" .) }}
   {{- if $rbac.create }}
     {{- /* Bitnami's older charts know only "enabled", and "create" may be this chart's default. Its newer ones enable
     authentication here. A password, or a value that only they have, shows that they are meant. */}}
-    {{- $meant := or $rbac.rootPassword $rbac.existingSecret (not (dig "allowNoneAuthentication" true $rbac)) (not $token.enabled) }}
+    {{- $meant := or $rbac.rootPassword $rbac.existingSecret $demands (not $token.enabled) }}
     {{- $finding := empty $meant | ternary "sampo.warn" "sampo.errorIfNew" }}
-    {{- if not (dig "allowNoneAuthentication" true $rbac) }}{{ $finding = "sampo.errorUnlessRunning" }}{{ end }}
+    {{- if $demands }}{{ $finding = "sampo.errorUnlessRunning" }}{{ end }}
     {{- include $finding (list . "auth.rbac.enabled=false switches authentication off, although auth.rbac.create is true: give both the same value") }}
-  {{- else if not (dig "allowNoneAuthentication" (ne (toString .Values.allowNoneAuthentication) "false") $rbac) }}
+  {{- else if has (dig "allowNoneAuthentication" .Values.allowNoneAuthentication $rbac | toString | lower) (list "false" "no") }}
     {{- include "sampo.errorUnlessRunning" (list . "auth.rbac.allowNoneAuthentication=false has no effect, and clients need no user: set auth.rbac.create=true") }}
   {{- else if or $rbac.rootPassword $rbac.existingSecret }}
     {{- include "sampo.warn" (list . "auth.rbac.rootPassword and existingSecret have no effect, and clients need no user: set auth.rbac.create=true") }}

@@ -217,6 +217,7 @@ func TestAValueThatWouldFailOpenStopsAnInstallation(t *testing.T) {
 		"auth: {client: {existingSecret: tls}}":                                                           "clients connect without TLS",
 		"auth: {client: {useAutoTLS: true}}":                                                              "clients connect without TLS",
 		"auth: {rbac: {create: false, allowNoneAuthentication: false}}":                                   "clients need no user",
+		"auth: {rbac: {create: false, allowNoneAuthentication: 'false'}}":                                 "clients need no user",
 		"auth: {rbac: {enabled: false, allowNoneAuthentication: false}}":                                  "switches authentication off",
 		"auth: {rbac: {rootPassword: 0123456}}":                                                           "put it in quotes",
 		"auth: {rbac: {rootPassword: no}}":                                                                "put it in quotes",
@@ -229,6 +230,18 @@ func TestAValueThatWouldFailOpenStopsAnInstallation(t *testing.T) {
 		objects, err := render(t, values, running["StatefulSet/my-sampo"], running["Secret/my-sampo"])
 		if err != nil || !strings.Contains(notes(objects), reason) {
 			t.Errorf("%s: an upgrade does not note %q: %v", values, reason, err)
+		}
+	}
+}
+
+func TestAPasswordInAVariableMeetsTheDemandForAuthentication(t *testing.T) {
+	demand := "{auth: {rbac: {create: false}}, extraEnvVars: [{name: ALLOW_NONE_AUTHENTICATION, value: 'no'}"
+	for _, rest := range []string{
+		", {name: ETCD_ROOT_PASSWORD, valueFrom: {secretKeyRef: {name: s, key: k}}}]}",
+		"], extraEnvVarsSecret: s}",
+	} {
+		if _, err := render(t, demand+rest); err != nil {
+			t.Errorf("%s: %v", rest, err)
 		}
 	}
 }

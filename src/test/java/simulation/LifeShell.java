@@ -142,7 +142,9 @@ final class LifeShell {
     }
     host.state =
         ClusterState.valueOf(variables.get("INITIAL_CLUSTER_STATE").toUpperCase(Locale.ROOT));
-    if (variables.containsKey("CONTINUE_FROM")) {
+    if ("".equals(variables.get("CONTINUE_FROM"))) {
+      host.survivor = null;
+    } else if (variables.containsKey("CONTINUE_FROM")) {
       host.survivor = Survivor.parse(variables.get("CONTINUE_FROM"));
       life.count(
           host,

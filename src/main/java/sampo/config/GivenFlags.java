@@ -8,7 +8,17 @@ import org.jspecify.annotations.Nullable;
 /// @param peerUrl `--initial-advertise-peer-urls`; null if the flag is absent
 /// @param error the reason why no member can bootstrap or join with the flags; null if one can
 /// @param isResolved whether the settings have the peer URL that follows from the data
-public record GivenFlags(@Nullable HttpUrl peerUrl, @Nullable String error, boolean isResolved) {
+/// @param ifEmpty the reason why no empty cluster may begin; null if one may
+public record GivenFlags(
+    @Nullable HttpUrl peerUrl,
+    @Nullable String error,
+    boolean isResolved,
+    @Nullable String ifEmpty) {
+
+  /// Flags that ask for no data.
+  public GivenFlags(@Nullable HttpUrl peerUrl, @Nullable String error, boolean isResolved) {
+    this(peerUrl, error, isResolved, null);
+  }
 
   /// To be called where no data name the members, so that the flags count.
   ///
@@ -20,6 +30,6 @@ public record GivenFlags(@Nullable HttpUrl peerUrl, @Nullable String error, bool
   }
 
   GivenFlags resolved() {
-    return new GivenFlags(peerUrl, error, true);
+    return new GivenFlags(peerUrl, error, true, ifEmpty);
   }
 }

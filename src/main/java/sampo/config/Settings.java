@@ -192,6 +192,12 @@ public record Settings(
     return with(initialCluster, initialClusterState, service, given, required);
   }
 
+  /// These settings with a [GivenFlags#ifEmpty].
+  public Settings requiringData(String error) {
+    var required = new GivenFlags(given.peerUrl(), given.error(), given.isResolved(), error);
+    return with(initialCluster, initialClusterState, service, required, security);
+  }
+
   /// These settings with `--force-new-cluster`.
   public Settings forced() {
     return with(initialCluster, initialClusterState, service.forced(true));
@@ -293,7 +299,7 @@ public record Settings(
   public List<String> notes() {
     var certificates =
         Stream.of(
-            note("clients", listenClientUrls, security.clients()),
+            note("clients", clientSockets(), security.clients()),
             note("peers", listenPeerUrls, security.peers()));
     var unheard =
         listenPeerUrls.stream()

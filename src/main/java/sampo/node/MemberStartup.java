@@ -212,6 +212,10 @@ public final class MemberStartup {
           return settings.identifiedAs(identity);
         }
         case Decision.Bootstrap(var identity) -> {
+          String error = settings.given().ifEmpty();
+          if (error != null) {
+            throw new InvalidSettings(error);
+          }
           if (!responses.isEmpty()) {
             LOGGER.info(
                 "none of {} has responded with data: this member bootstraps the cluster",

@@ -92,6 +92,7 @@ final class CommandText {
       case Setting.AllMembers() -> Stream.of("INITIAL_CLUSTER=${MEMBERS:?NAME=URL of all members}");
       case Setting.ContinueFrom(var survivor) ->
           Stream.of("CONTINUE_FROM=" + word(survivor.toString()));
+      case Setting.NoSurvivor() -> Stream.of("CONTINUE_FROM=");
       case Setting.RestoreNewest() ->
           Stream.concat(Stream.of("AUTO_RESTORE=true"), declaration("", "", ""));
       case Setting.RestoreTimeline(var timeline, var to) ->
@@ -176,7 +177,7 @@ final class CommandText {
   private static Stream<String> values(Setting setting) {
     return switch (setting) {
       case Setting.Members _, Setting.AllMembers _, Setting.RestoreNewest _ -> Stream.of();
-
+      case Setting.NoSurvivor() -> Stream.of("--set-string recovery.continueFrom=");
       case Setting.ContinueFrom(var survivor) ->
           Stream.of("--set-string recovery.continueFrom=" + word(survivor.toString()));
       case Setting.RestoreTimeline(var timeline, var to) ->

@@ -16,6 +16,9 @@ public sealed interface Setting {
   /// `--continue-from`, even if the same value has become void before.
   record ContinueFrom(Survivor survivor) implements Setting {}
 
+  /// Removes `--continue-from`.
+  record NoSurvivor() implements Setting {}
+
   /// `--auto-restore`, of the newest state.
   record RestoreNewest() implements Setting {}
 
@@ -47,6 +50,7 @@ public sealed interface Setting {
               + survivor
               + " (Helm: recovery.continueFrom; with a configuration file:"
               + " SAMPO_INITIAL_CLUSTER_STATE and SAMPO_CONTINUE_FROM)";
+      case NoSurvivor() -> "no --continue-from";
       case RestoreNewest() ->
           "--auto-restore and no --initial-snapshot flag of an earlier recovery";
       case RestoreTimeline(var timeline, var to) ->

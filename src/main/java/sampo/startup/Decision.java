@@ -86,6 +86,8 @@ public sealed interface Decision {
     OTHER_CLUSTER,
     /// Not all members with data have one `--continue-from`, which names one of them.
     SURVIVOR,
+    /// No member has data, although `--continue-from` names some.
+    NO_DATA,
     /// The backup location of this member cannot be read or written, or its key is missing.
     LOCATION,
     /// The backups are those of other members.

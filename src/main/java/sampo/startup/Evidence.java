@@ -17,60 +17,31 @@ import sampo.config.Settings.ClusterState;
 import sampo.config.Survivor;
 
 /// All that a member knows when it decides how to start.
-public final class Evidence {
+///
+/// @param replicas the addresses of all pods of its StatefulSet; empty outside of one
+/// @param responses those of one round of questions, by address
+/// @param isSilenceLong whether all were asked so often that a running member would have responded
+/// @param members those of this installation, which follow from the rest: the ones that this member
+///   or any of them names, and those of the newest record in any of their locations
+record Evidence(
+    StartupFlags flags,
+    Set<String> replicas,
+    Disk disk,
+    Backups backups,
+    Map<String, Standing> responses,
+    boolean isSilenceLong,
+    Set<String> members) {
 
-  private final StartupFlags flags;
-  private final Set<String> replicas;
-  private final Disk disk;
-  private final Backups backups;
-  private final Map<String, Standing> responses;
-  private final boolean isSilenceLong;
-
-  /// Nearly every rule needs them.
-  private final Set<String> members;
-
-  /// @param replicas the addresses of all pods of its StatefulSet; empty outside of one
-  /// @param responses those of one round of questions, by address
-  /// @param isSilenceLong whether all were asked so often that a running member would have
-  ///   responded
-  public Evidence(
+  static Evidence of(
       StartupFlags flags,
       Set<String> replicas,
       Disk disk,
       Backups backups,
       Map<String, Standing> responses,
       boolean isSilenceLong) {
-    this.flags = flags;
-    this.replicas = replicas;
-    this.disk = disk;
-    this.backups = backups;
-    this.responses = responses;
-    this.isSilenceLong = isSilenceLong;
-    this.members = Collections.unmodifiableSet(findMembers());
-  }
-
-  public StartupFlags flags() {
-    return flags;
-  }
-
-  public Set<String> replicas() {
-    return replicas;
-  }
-
-  public Disk disk() {
-    return disk;
-  }
-
-  public Backups backups() {
-    return backups;
-  }
-
-  public Map<String, Standing> responses() {
-    return responses;
-  }
-
-  public boolean isSilenceLong() {
-    return isSilenceLong;
+    var known = new Evidence(flags, replicas, disk, backups, responses, isSilenceLong, Set.of());
+    var members = Collections.unmodifiableSet(known.findMembers());
+    return new Evidence(flags, replicas, disk, backups, responses, isSilenceLong, members);
   }
 
   /// The addresses of the members in the flags and the data of this one.
@@ -89,12 +60,6 @@ public final class Evidence {
     return replicas.isEmpty()
         || replicas.contains(address)
         || !address.endsWith(flags.address().substring(flags.address().indexOf('.') + 1));
-  }
-
-  /// The members of this installation: those that this one or any of them names, and those of the
-  /// newest record in any of their locations.
-  Set<String> members() {
-    return members;
   }
 
   private Set<String> findMembers() {

@@ -50,6 +50,10 @@ final class Remedies {
           case INITIAL_CLUSTER -> Stream.of(sameMembers(), SAME_TOKEN);
           case SILENT -> members.isEmpty() ? Stream.of() : silent(members);
           case NO_LEADER, SURVIVOR -> canCompare() ? lostQuorum() : Stream.of(Remedy.CHOOSE_SIDE);
+          case NO_DATA ->
+              Stream.of(
+                  Remedy.byHand("To lose no write", "mount the volumes, or correct --data-dir"),
+                  Remedy.of(BEGIN_EMPTY, Step.restart(waiting(), new Setting.NoSurvivor())));
           case OTHER_CLUSTER -> Stream.of(canCompare() ? oneCluster() : Remedy.CHOOSE_SIDE);
           case LOCATION ->
               Stream.concat(Stream.of(repair(members.getFirst())), despiteLocation(members));
@@ -237,14 +241,16 @@ final class Remedies {
   private Remedy byLocation(
       String purpose, List<String> members, boolean empties, Setting restore) {
     Setting list = list(Stream.concat(waiting().stream(), members.stream()).toList());
+    var common = empties ? List.of(list, new Setting.NoSurvivor()) : List.of(list);
     var without =
         evidence.those(
             each -> members.contains(each.address()) && each.backups().location().isEmpty());
     var with = members.stream().filter(each -> !without.contains(each)).toList();
     return Remedy.of(
         purpose,
-        new Step.Restart(with, empties, List.of(list, restore)),
-        new Step.Restart(without, empties, List.of(list)));
+        new Step.Restart(
+            with, empties, Stream.concat(common.stream(), Stream.of(restore)).toList()),
+        new Step.Restart(without, empties, common));
   }
 
   private Remedy oneCluster() {

@@ -62,7 +62,7 @@ public final class Startup {
     this.flags = flags;
     this.disk = disk;
     this.machine = machine;
-    this.standing = new Evidence(flags, replicas, disk, backups, responses, false).standing(false);
+    this.standing = Evidence.of(flags, replicas, disk, backups, responses, false).standing(false);
   }
 
   /// The response to other processes, valid from the first [Decision.Ask] or [Decision.Wait] on.
@@ -85,7 +85,7 @@ public final class Startup {
     boolean isLong =
         timesAsked.values().stream().allMatch(times -> times >= LONG_SILENCE)
             && fellows.stream().noneMatch(each -> responses.get(each) instanceof Standing.Silent);
-    return new Evidence(flags, replicas, disk, backups, responses, isLong);
+    return Evidence.of(flags, replicas, disk, backups, responses, isLong);
   }
 
   /// Decides, and carries the decision out as far as possible. A recovery ends in

@@ -110,6 +110,14 @@ final class DirectoryRestoreTest {
     return described;
   }
 
+  @Test
+  void aTargetWithAVariableThatNoShellHasExpandedIsRejected() {
+    writeStore(false);
+    Path into = nodes.directory.resolve("${DATA}/new");
+    assertThat(restore(data, into).err()).contains("nothing has expanded");
+    assertThat(into.getParent()).doesNotExist();
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void eachLevelOfADirectoryGivesTheSameStateAndStaysUnchanged(boolean isNative)

@@ -95,6 +95,8 @@ final class InitVerificationTest extends InitFixture {
     init(ONE);
     String settings = sh("cat m1/sampo.yml; : >admin/cluster.yml");
     assertRejected("--days 9", "If the file was emptied, delete it");
+    sh("echo 'initial-cluster-token:' >admin/cluster.yml");
+    assertRejected("--days 9", "has no initial-cluster-token");
     sh("rm admin/cluster.yml");
     init("--days 9");
     assertThat(sh("cat m1/sampo.yml; : >admin/variables")).isEqualTo(settings);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Files;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import sampo.SampoNode;
@@ -26,7 +27,7 @@ final class RequiredAuthTest {
     try (var nodes = new Nodes()) {
       nodes.startCluster(1);
       var open = restartDemanding(nodes);
-      assertThatThrownBy(() -> open.whenStopped().toCompletableFuture().join())
+      assertThatThrownBy(() -> open.whenStopped().toCompletableFuture().get(1, TimeUnit.MINUTES))
           .hasMessageContaining("set a password");
       assertThat(open.whenReady()).isCompletedExceptionally();
 

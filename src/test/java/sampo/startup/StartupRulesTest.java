@@ -45,7 +45,7 @@ final class StartupRulesTest {
                 "--initial-cluster-state=" + state,
                 "--backup-dir=/backups"));
     var flags = StartupFlags.of(Configuration.parse(words.toArray(String[]::new)).settings());
-    waiting.put(name + ":1", new Evidence(flags, replicas, disk, backups, Map.of(), true));
+    waiting.put(name + ":1", Evidence.of(flags, replicas, disk, backups, Map.of(), true));
   }
 
   private void empty(String names, Backups backups, String... more) {
@@ -65,7 +65,7 @@ final class StartupRulesTest {
             each.toAsk()
                 .forEach(
                     to -> responses.put(to, standings.getOrDefault(to, new Standing.Silent())));
-            return new Evidence(
+            return Evidence.of(
                 each.flags(),
                 each.replicas(),
                 each.disk(),
@@ -207,6 +207,16 @@ final class StartupRulesTest {
     waits("a", Cause.SILENT, "[c:1]");
     empty("ab", backups(5, "another token", 5, false));
     assertThat(of("a")).isInstanceOf(Decision.Bootstrap.class);
+  }
+
+  @Test
+  void noEmptyClusterBeginsInThePlaceOfASurvivor() {
+    empty("abc", Backups.NONE, CONTINUE);
+    waits("a", Cause.NO_DATA, "restart [a:1, b:1, c:1] with --initial-cluster-state=auto and no");
+    empty("abc", Backups.NONE, CONTINUE, AUTO_RESTORE);
+    waits("a", Cause.NO_DATA, "mount the volumes");
+    empty("abc", backups(5), CONTINUE, AUTO_RESTORE);
+    assertThat(of("a")).isInstanceOf(Decision.Restore.class);
   }
 
   @Test

@@ -40,6 +40,8 @@ import sampo.datadir.PrivateFiles;
 import sampo.datadir.RestoredDirectory;
 import sampo.datadir.RestoredMembers;
 import sampo.raft.Recovered;
+import sampo.util.text.Characters;
+import sampo.util.text.Verbatim;
 
 /// `sampo snapshot`: backups of Sampo and of etcd. The subcommands take the options of `etcdctl
 /// snapshot` and `etcdutl snapshot`, so that run books for etcd hold.
@@ -431,7 +433,15 @@ public final class SnapshotCommand {
             (dataDir == null ? "--name" : "--data-dir")
                 + " is empty: give a value, or omit the flag");
       }
-      return dataDir == null ? Path.of(name + ".etcd") : dataDir;
+      Path directory = dataDir == null ? Path.of(name + ".etcd") : dataDir;
+      var doubt = Verbatim.doubtOfNew(directory);
+      if (doubt.isPresent()) {
+        throw new ParameterException(
+            spec.commandLine(),
+            "the data directory \"%s\" %s: write the path itself, or create it if this name is meant"
+                .formatted(Characters.visible(directory.toString()), doubt.get()));
+      }
+      return directory;
     }
 
     /// The members of the new cluster; null if the first startup decides who they are.

@@ -58,6 +58,14 @@ public record ClusterRequests(Environment environment, Config config) {
           FROM_SNAPSHOT
               + " has no effect, because this member has data, joins a cluster, or has another"
               + " restore");
+      if (mayBootstrap) {
+        settings =
+            settings.requiringData(
+                FROM_SNAPSHOT
+                    + " is not read beside ETCD_AUTO_RESTORE, which has found no backup. To begin"
+                    + " with its file, give that as ETCD_INITIAL_SNAPSHOT; to begin empty, remove"
+                    + " the variable");
+      }
     } else if (environment.isInImage() && mayRestore) {
       var obstacle = obstacleToRestore(settings);
       obstacle.ifPresent(unmet::add);
@@ -103,13 +111,15 @@ public record ClusterRequests(Environment environment, Config config) {
     if (indirect.isPresent()) {
       return indirect;
     }
-    if (!asks(FROM_SNAPSHOT)) {
+    if (asks(DISASTER_RECOVERY)) {
       return Optional.of(
-              DISASTER_RECOVERY
-                  + " restores nothing: name a backup in ETCD_INITIAL_SNAPSHOT, or set"
-                  + " ETCD_BACKUP_DIR and ETCD_AUTO_RESTORE=true, each with"
-                  + " ETCD_INITIAL_CLUSTER_STATE=auto")
-          .filter(_ -> asks(DISASTER_RECOVERY));
+          DISASTER_RECOVERY
+              + " restores nothing: name a backup in ETCD_INITIAL_SNAPSHOT, or set"
+              + " ETCD_BACKUP_DIR and ETCD_AUTO_RESTORE=true, each with"
+              + " ETCD_INITIAL_CLUSTER_STATE=auto");
+    }
+    if (!asks(FROM_SNAPSHOT)) {
+      return Optional.empty();
     }
     if (!Files.isRegularFile(snapshot())) {
       return Optional.of(
@@ -119,7 +129,8 @@ public record ClusterRequests(Environment environment, Config config) {
     return Optional.of(
             ("%s restores only a cluster that begins with one member: name only the first one in"
                     + " ETCD_INITIAL_CLUSTER of all members, and give them"
-                    + " ETCD_INITIAL_CLUSTER_STATE=auto, with which the others add themselves")
+                    + " ETCD_INITIAL_CLUSTER_STATE=auto, with which the others add themselves."
+                    + " Once they have, name all members, and remove the variable")
                 .formatted(FROM_SNAPSHOT))
         .filter(_ -> settings.initialCluster().members().size() > 1);
   }

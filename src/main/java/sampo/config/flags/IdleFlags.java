@@ -140,7 +140,7 @@ final class IdleFlags {
     } else {
       var urls = new ArrayList<>(settings.listenClientUrls());
       urls.addAll(settings.service().http().httpUrls());
-      if (urls.stream().anyMatch(HttpUrl::secure)) {
+      if (settings.clientSockets().stream().anyMatch(HttpUrl::secure)) {
         urls.stream()
             .filter(url -> !url.secure())
             .forEach(url -> report("at " + url + ", which has no TLS", "client-cert-auth"));

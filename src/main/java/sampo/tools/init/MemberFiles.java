@@ -58,7 +58,9 @@ final class MemberFiles {
     var read =
         Configuration.parse(
             files.path(SHARED), shared + "advertise-client-urls: https://localhost:2379\n");
-    if (!TOKEN.matcher(shared).find()) {
+    // A line without a value gives the default.
+    String token = read.settings().initialCluster().token();
+    if (!TOKEN.matcher(shared).find() || token.isBlank() || !shared.contains(token)) {
       throw new InvalidSettings(
           ("%s has no initial-cluster-token, so the machines would get the settings of another"
                   + " cluster. Add that line. If the file was emptied, delete it: sampo init then"

@@ -293,7 +293,7 @@ final class RecoveryTest {
     Files.createFile(backups());
     restoreAutomatically("--initial-snapshot=" + away);
     start("a");
-    awaitLine("SAMPO_INITIAL_SNAPSHOT_ACCEPT_LOSS=true");
+    awaitLine("auto and --initial-snapshot-accept-loss");
     stop("a");
     restoreAutomatically("--initial-snapshot=" + away, "--initial-snapshot-accept-loss");
     start("a");

@@ -473,6 +473,8 @@ final class ConfigurationTest {
   void certificatesWithoutHttpsHaveANote() {
     assertThat(parse("--auto-tls").notes())
         .containsExactly("certificates for clients have no effect: no URL is https");
+    assertThat(parse("--auto-tls", "--listen-metrics-urls=https://127.0.0.1:2381").notes())
+        .noneMatch(note -> note.contains("no URL is https"));
   }
 
   @Test

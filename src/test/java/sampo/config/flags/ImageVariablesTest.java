@@ -55,6 +55,7 @@ final class ImageVariablesTest {
           BACKUP ETCD_INIT_SNAPSHOT_FILENAME=other.db         | other.db is no file
           BACKUP ETCD_INITIAL_CLUSTER=default=http://localhost:2380,b=http://b:1 | one member
           ETCD_DISASTER_RECOVERY=yes                          | ETCD_AUTO_RESTORE=true
+          BACKUP ETCD_DISASTER_RECOVERY=yes                   | ETCD_AUTO_RESTORE=true
           ETCD_CFG_CLIENT_CERT_AUTH=true                      | as ETCD_CLIENT_CERT_AUTH
           ETCD_CERT_FILE_FILE=/run/name                       | give its value as ETCD_CERT_FILE
           """)
@@ -117,6 +118,7 @@ final class ImageVariablesTest {
                 + "-backups");
     assertThat(given.settings().service().membership().restore().snapshot()).isEmpty();
     assertThat(given.notes()).anyMatch(note -> note.contains("has another restore"));
+    assertThat(given.settings().given().ifEmpty()).contains("as ETCD_INITIAL_SNAPSHOT");
   }
 
   @Test
