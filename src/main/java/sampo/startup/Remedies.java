@@ -53,7 +53,9 @@ final class Remedies {
           case NO_DATA ->
               Stream.of(
                   Remedy.byHand("To lose no write", "mount the volumes, or correct --data-dir"),
-                  Remedy.of(BEGIN_EMPTY, Step.restart(waiting(), new Setting.NoSurvivor())));
+                  Remedy.of(
+                      "If those data are lost, to begin empty",
+                      Step.restart(waiting(), new Setting.NoSurvivor())));
           case OTHER_CLUSTER -> Stream.of(canCompare() ? oneCluster() : Remedy.CHOOSE_SIDE);
           case LOCATION ->
               Stream.concat(Stream.of(repair(members.getFirst())), despiteLocation(members));
