@@ -25,7 +25,9 @@ record Damage(Act act, String name, List<Path> files, @Nullable Path directory) 
 
   /// The words of a member for files that it cannot use.
   static final Pattern CAUSE =
-      Pattern.compile("is damaged|is missing|is lost|are lost|is not the last one|has no file");
+      Pattern.compile(
+          "is damaged|is missing|is lost|are lost|is not the last one|has no file"
+              + "|was moved, replaced or deleted");
 
   enum Act {
     REMOVE,

@@ -41,11 +41,13 @@ public final class BackendException extends RuntimeException {
   }
 
   /// The native library reports a read beyond the end of a table like a failure of the operating
-  /// system. The checksums of the table decide.
+  /// system. The checksums of the table decide, unless it was still being written.
   private static Exception examined(Path files, Exception cause) {
     Path table = IoFailure.tableIn(cause).map(files::resolve).orElse(null);
     try {
-      return table == null || LevelDbCheck.hasIntactBlocks(table)
+      return table == null
+              || !Manifest.current(files).tables().containsKey(DatabaseFiles.numberOf(table))
+              || LevelDbCheck.hasIntactBlocks(table)
           ? cause
           : new CorruptFile(table, "is corrupt: it is incomplete, or fails a checksum");
     } catch (IOException | InternalError unreadable) {

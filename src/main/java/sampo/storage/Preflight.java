@@ -5,6 +5,7 @@ import static sampo.storage.DatabaseFiles.CURRENT;
 import static sampo.storage.DatabaseFiles.FIRST_MANIFEST;
 import static sampo.storage.DatabaseFiles.opening;
 
+import com.google.common.collect.Iterables;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -251,6 +252,11 @@ final class Preflight {
     }
     long number = files.newOpening(manifest.nextNumber());
     manifest.makeCurrent(directory, number);
+    // Each opening that fails would otherwise leave its manifests and its table.
+    files.tables().keySet().removeAll(manifest.tables().keySet());
+    for (Path old : Iterables.concat(files.manifests().values(), files.tables().values())) {
+      Files.deleteIfExists(old);
+    }
     return new Expected(lastSequence, number);
   }
 

@@ -226,6 +226,26 @@ final class MixedFilesTest {
     }
   }
 
+  /// The manifest of the stamp would look like that of another store after hundreds of them.
+  @Test
+  void openingsThatFailLeaveOnlyTheFilesOfTheLastOne() throws IOException {
+    try (var store = openStore()) {
+      put(store, "kept");
+    }
+    Path store = member.resolve("store");
+    for (int attempt = 0; attempt < 3; attempt++) {
+      var expected = Preflight.run(store, DbOptions.of(DbOptions.OPEN_TABLES), !isNative);
+      Path torn = store.resolve(Filename.tableFileName(expected.freeNumber() + 2));
+      Files.writeString(torn, "the beginning of a table");
+      var failure = BackendException.of(store, new IOException(torn + ": File too large"));
+      assertThat(failure.trouble()).isEqualTo(IoFailure.OTHER);
+      assertThat(DatabaseFiles.in(store).numbered()).hasSize(3);
+    }
+    try (var last = openStore()) {
+      assertThat(keys(last)).containsExactly("kept");
+    }
+  }
+
   @Test
   void aCopyWithoutMarksCanBePutBackAfterOpeningsThatWriteThem() throws IOException {
     try (var log = openLog()) {
