@@ -125,8 +125,6 @@ which a namespace may forbid, so releases with Sampo's own name stay without it.
 {{- end }}
 
 {{- define "sampo.reviewVariables" -}}
-{{- /* The member checks variables that the chart cannot read. */}}
-{{- $mayHavePassword := or .Values.extraEnvVarsCM .Values.extraEnvVarsSecret (regexMatch "(?i)root.password" (toJson (list .Values.extraEnvVars .Values.command .Values.args))) }}
 {{- range include "sampo.list" (list . "extraEnvVars") | fromYamlArray }}
   {{- $value := default "" .value | toString }}
   {{- $missing := include "sampo.missingPath" (list $ $value) }}
@@ -138,7 +136,7 @@ which a namespace may forbid, so releases with Sampo's own name stay without it.
     {{- include "sampo.errorIfNew" (list $ "extraEnvVars: with ETCD_INITIAL_CLUSTER_STATE=%s, pods do not add themselves to the cluster: remove the variable" $value) }}
   {{- else if and (regexMatch "^ETCD_(START_FROM_SNAPSHOT|DISASTER_RECOVERY)$" .name) (has (lower $value) (list "yes" "true" "1")) }}
     {{- include "sampo.errorUnlessRunning" (list $ "extraEnvVars: %s is not for this chart: use the values of startFromSnapshot and disasterRecovery" .name) }}
-  {{- else if and (eq .name "ALLOW_NONE_AUTHENTICATION") (has (lower $value) (list "no" "false" "0")) (not (include "sampo.hasRoot" $)) (not $mayHavePassword) }}
+  {{- else if and (eq .name "ALLOW_NONE_AUTHENTICATION") (has (lower $value) (list "no" "false" "0")) (not (include "sampo.hasRoot" $)) (not (include "sampo.mayAuthenticate" $)) }}
     {{- include "sampo.errorUnlessRunning" (list $ "extraEnvVars: ALLOW_NONE_AUTHENTICATION asks for authentication, which is off, so the pods stop: set auth.rbac.create=true") }}
   {{- else if or $missing (and (eq .name "ALLOW_NONE_AUTHENTICATION") (not (has (lower $value) (list "no" "false" "0")))) (regexMatch "^(BITNAMI_.*|GO(MAXPROCS|GC|MEMLIMIT)|ETCD_(ON_K8S|CLUSTER_DOMAIN|DISABLE_(PRESTOP|STORE_MEMBER_ID)))$" .name) }}
     {{- include "sampo.add" (list $ "unused" (print "extraEnvVars." .name)) }}

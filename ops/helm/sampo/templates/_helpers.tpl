@@ -127,6 +127,14 @@ of replicas: scaling would restart the pods that stay while others leave. */}}
 {{- if dig "enabled" .Values.auth.rbac.create .Values.auth.rbac }}yes{{ end }}
 {{- end }}
 
+{{- /* Whether clients may have to prove who they are without the chart's root user: by a certificate, or because a variable has the
+password. The member checks the variables that the chart cannot read. */}}
+{{- define "sampo.mayAuthenticate" -}}
+{{- $hasPassword := regexMatch "(?i)root.password" (toJson (list .Values.extraEnvVars .Values.command .Values.args)) }}
+{{- $needsCertificate := and .Values.auth.client.secureTransport .Values.auth.client.enableAuthentication }}
+{{- if or $hasPassword $needsCertificate .Values.extraEnvVarsCM .Values.extraEnvVarsSecret }}yes{{ end }}
+{{- end }}
+
 {{- define "sampo.hasJwt" -}}
 {{- if and .Values.auth.token.enabled (eq .Values.auth.token.type "jwt") }}yes{{ end }}
 {{- end }}

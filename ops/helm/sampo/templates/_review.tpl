@@ -87,16 +87,17 @@ of the numbers in files; the integers of --set are exact. The password counts on
 {{- $client := .Values.auth.client }}
 {{- $token := .Values.auth.token }}
 {{- $demands := has (dig "allowNoneAuthentication" "" $rbac | toString | lower) (list "false" "no") }}
+{{- $unmet := empty (include "sampo.mayAuthenticate" .) | ternary "sampo.errorUnlessRunning" "sampo.warn" }}
 {{- if not (include "sampo.hasRoot" .) }}
   {{- if $rbac.create }}
     {{- /* Bitnami's older charts know only "enabled", and "create" may be this chart's default. Its newer ones enable
     authentication here. A password, or a value that only they have, shows that they are meant. */}}
     {{- $meant := or $rbac.rootPassword $rbac.existingSecret $demands (not $token.enabled) }}
     {{- $finding := empty $meant | ternary "sampo.warn" "sampo.errorIfNew" }}
-    {{- if $demands }}{{ $finding = "sampo.errorUnlessRunning" }}{{ end }}
+    {{- if and $demands (ne $unmet "sampo.warn") }}{{ $finding = $unmet }}{{ end }}
     {{- include $finding (list . "auth.rbac.enabled=false switches authentication off, although auth.rbac.create is true: give both the same value") }}
   {{- else if has (dig "allowNoneAuthentication" .Values.allowNoneAuthentication $rbac | toString | lower) (list "false" "no") }}
-    {{- include "sampo.errorUnlessRunning" (list . "auth.rbac.allowNoneAuthentication=false has no effect, and clients need no user: set auth.rbac.create=true") }}
+    {{- include $unmet (list . "auth.rbac.allowNoneAuthentication=false has no effect, and clients need no user unless a variable has the password of root: set auth.rbac.create=true") }}
   {{- else if or $rbac.rootPassword $rbac.existingSecret }}
     {{- include "sampo.warn" (list . "auth.rbac.rootPassword and existingSecret have no effect, and clients need no user: set auth.rbac.create=true") }}
   {{- end }}

@@ -234,14 +234,18 @@ func TestAValueThatWouldFailOpenStopsAnInstallation(t *testing.T) {
 	}
 }
 
-func TestAPasswordInAVariableMeetsTheDemandForAuthentication(t *testing.T) {
-	demand := "{auth: {rbac: {create: false}}, extraEnvVars: [{name: ALLOW_NONE_AUTHENTICATION, value: 'no'}"
-	for _, rest := range []string{
-		", {name: ETCD_ROOT_PASSWORD, valueFrom: {secretKeyRef: {name: s, key: k}}}]}",
-		"], extraEnvVarsSecret: s}",
+func TestAPasswordInAVariableOrCertificatesMeetTheDemandForAuthentication(t *testing.T) {
+	demand := "{name: ALLOW_NONE_AUTHENTICATION, value: 'no'}"
+	password := "{name: ETCD_ROOT_PASSWORD, valueFrom: {secretKeyRef: {name: s, key: k}}}"
+	rbac := "rbac: {create: false, allowNoneAuthentication: false}"
+	certificates := "client: {secureTransport: true, enableAuthentication: true, existingSecret: tls}"
+	for _, values := range []string{
+		"{auth: {" + rbac + "}, extraEnvVars: [" + demand + ", " + password + "]}",
+		"{auth: {" + rbac + "}, extraEnvVars: [" + demand + "], extraEnvVarsSecret: s}",
+		"{auth: {" + rbac + ", " + certificates + "}, extraEnvVars: [" + demand + "]}",
 	} {
-		if _, err := render(t, demand+rest); err != nil {
-			t.Errorf("%s: %v", rest, err)
+		if _, err := render(t, values); err != nil {
+			t.Errorf("%s: %v", values, err)
 		}
 	}
 }

@@ -145,7 +145,9 @@ final class FalseAlarmsTest {
       assertThat(browser.run("return document.querySelectorAll('.problem').length")).isEqualTo(1L);
       assertThat(browser.text("[role=alert]")).contains("m3");
       assertThat(browser.text("main")).startsWith("Clients cannot write");
-      assertThat(browser.text("[role=alert] .command")).isNotEmpty();
+      // No command starts these members.
+      assertThat(browser.text("[role=alert]")).containsIgnoringCase("start ");
+      assertThat(browser.text("[role=alert] .command")).isEmpty();
       assertThat(browser.text("table[aria-label=Members]")).doesNotContain("in step");
       assertThat(browser.text("header")).contains("of cluster <i>staging");
     } finally {

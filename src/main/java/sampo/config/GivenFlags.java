@@ -29,6 +29,15 @@ public record GivenFlags(
     }
   }
 
+  /// To be called before an empty cluster begins.
+  ///
+  /// @throws InvalidSettings if a variable has asked for data
+  public void requireMayBeEmpty() {
+    if (ifEmpty != null) {
+      throw new InvalidSettings(ifEmpty);
+    }
+  }
+
   GivenFlags resolved() {
     return new GivenFlags(peerUrl, error, true, ifEmpty);
   }

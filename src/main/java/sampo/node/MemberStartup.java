@@ -212,10 +212,7 @@ public final class MemberStartup {
           return settings.identifiedAs(identity);
         }
         case Decision.Bootstrap(var identity) -> {
-          String error = settings.given().ifEmpty();
-          if (error != null) {
-            throw new InvalidSettings(error);
-          }
+          settings.given().requireMayBeEmpty();
           if (!responses.isEmpty()) {
             LOGGER.info(
                 "none of {} has responded with data: this member bootstraps the cluster",

@@ -225,7 +225,8 @@ record Evidence(
         givesWay,
         backups,
         claims,
-        disk instanceof Disk.Removed);
+        disk instanceof Disk.Removed,
+        survivor != null);
   }
 
   /// The response of this process. Its intent is all that 0.4.0 reads.

@@ -54,8 +54,8 @@ final class Remedies {
               Stream.of(
                   Remedy.byHand("To lose no write", "mount the volumes, or correct --data-dir"),
                   Remedy.of(
-                      "If those data are lost, to begin empty",
-                      Step.restart(waiting(), new Setting.NoSurvivor())));
+                      "If those data are lost, to begin empty once no file sets that flag",
+                      Step.restart(members, new Setting.NoSurvivor())));
           case OTHER_CLUSTER -> Stream.of(canCompare() ? oneCluster() : Remedy.CHOOSE_SIDE);
           case LOCATION ->
               Stream.concat(Stream.of(repair(members.getFirst())), despiteLocation(members));

@@ -18,6 +18,7 @@ import sampo.config.Survivor;
 /// @param givesWay null unless it has data that `--continue-from` keeps out of their cluster
 /// @param claims whether it is about to begin a cluster, which no other process may then
 /// @param isRemoved see [Disk.Removed]; false up to 0.5.0
+/// @param hasSurvivor whether it has `--continue-from`, with or without data; false up to 0.6.0
 public record StartupReport(
     String name,
     String address,
@@ -27,7 +28,8 @@ public record StartupReport(
     @Nullable GivesWay givesWay,
     Backups backups,
     boolean claims,
-    boolean isRemoved) {
+    boolean isRemoved,
+    boolean hasSurvivor) {
 
   /// The actions that its flags allow.
   ///

@@ -31,8 +31,8 @@ import sampo.startup.Standing.Serving;
 /// 4. If one runs without a leader, this one waits. Members without data would otherwise learn the
 ///    ids from each other, and elect a leader without data.
 /// 5. If one is silent, this one waits: the silent one may have the data.
-/// 6. Otherwise no member runs. The cluster is recovered ([RecoveryRules]), or bootstrapped, but
-///    never with `--continue-from`.
+/// 6. Otherwise no member runs. The cluster is recovered ([RecoveryRules]), or bootstrapped unless
+///    a member has `--continue-from`.
 public final class StartupRules {
 
   private final Evidence evidence;
@@ -45,15 +45,11 @@ public final class StartupRules {
 
   static Decision decide(Evidence evidence) {
     Decision decision = new StartupRules(evidence).byDisk();
-    Survivor named = evidence.flags().survivor();
-    return named != null
-            && (decision instanceof Decision.Bootstrap
-                || decision instanceof Decision.BootstrapAlone)
-        ? Cause.NO_DATA.waits(
-            evidence.members(),
-            Wait.NO_BOOTSTRAP + "no member has the data of --continue-from=%s",
-            named)
-        : decision;
+    boolean beginsEmpty =
+        decision instanceof Decision.Bootstrap || decision instanceof Decision.BootstrapAlone;
+    List<String> asking = beginsEmpty ? evidence.those(StartupReport::hasSurvivor) : List.of();
+    String reason = Wait.NO_BOOTSTRAP + "%s have --continue-from, and no member has data";
+    return asking.isEmpty() ? decision : new Wait(Cause.NO_DATA, asking, reason.formatted(asking));
   }
 
   private Decision byDisk() {

@@ -95,7 +95,7 @@ final class InitVerificationTest extends InitFixture {
     init(ONE);
     String settings = sh("cat m1/sampo.yml; : >admin/cluster.yml");
     assertRejected("--days 9", "If the file was emptied, delete it");
-    sh("echo 'initial-cluster-token:' >admin/cluster.yml");
+    sh("printf 'initial-cluster-token:\\nbackup-dir: /var/etcd-cluster' >admin/cluster.yml");
     assertRejected("--days 9", "has no initial-cluster-token");
     sh("rm admin/cluster.yml");
     init("--days 9");

@@ -110,6 +110,24 @@ final class ReadersTest {
     assertThat(Verbatim.doubtOfPassword(password).isPresent()).isEqualTo(isDoubtful);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          name: a;---;client-transport-security:;  client-cert-auth: true      | first document | 1
+          ---;name: a;...;---;{"backup-dir": "/b"}                             | first document | 1
+          name: a;---;name: b;# cert-file: c;auto-tls: false;cert-file:        | first document | 0
+          client-transport-security: {auto-tls: true};client-transport-security: {}    | again | 1
+          client-transport-security: {auto-tls: false};client-transport-security: {}   | again | 0
+          """)
+  void aPartOfAFileThatDoesNotCountIsReported(String lines, String note, int unmet) {
+    var read = ofFile(lines.replace(';', '\n'));
+    assertThat(read.notes()).anyMatch(each -> each.contains(note));
+    assertThat(read.unmet()).hasSize(unmet);
+    assertThat(ofFile("---\nname: a\n---\n# name: b\n").notes()).isEmpty();
+  }
+
   @Test
   void digitsStayAsTheyAreWritten() {
     assertThat(ofFile("initial-cluster-token: 0123456").settings().initialCluster().token())

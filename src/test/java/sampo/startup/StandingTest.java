@@ -27,7 +27,7 @@ final class StandingTest {
          "newest":2,"lastWriters":["a"],"isDeclarationUsed":true,
          "records":[{"clusterId":1,"token":2,"addresses":["a:1"],"unstarted":["a:1"],
            "revision":3,"millis":4}]},
-       "claims":true, "isRemoved": true}
+       "claims":true, "isRemoved": true, "hasSurvivor": true}
       """;
 
   private static Standing.Waiting waiting(Intent intent, long cluster) {

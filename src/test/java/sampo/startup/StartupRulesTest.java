@@ -213,6 +213,8 @@ final class StartupRulesTest {
   void noEmptyClusterBeginsInThePlaceOfASurvivor() {
     empty("abc", Backups.NONE, CONTINUE);
     waits("a", Cause.NO_DATA, "restart [a:1, b:1, c:1] with --initial-cluster-state=auto and no");
+    empty("ab", Backups.NONE);
+    waits("a", Cause.NO_DATA, "[c:1] have --continue-from");
     empty("abc", Backups.NONE, CONTINUE, AUTO_RESTORE);
     waits("a", Cause.NO_DATA, "mount the volumes");
     empty("abc", backups(5), CONTINUE, AUTO_RESTORE);

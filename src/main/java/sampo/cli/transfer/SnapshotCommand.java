@@ -438,7 +438,7 @@ public final class SnapshotCommand {
       if (doubt.isPresent()) {
         throw new ParameterException(
             spec.commandLine(),
-            "the data directory \"%s\" %s: write the path itself, or create it if this name is meant"
+            "the data directory \"%s\" %s: write the path itself, or create it if it is meant"
                 .formatted(Characters.visible(directory.toString()), doubt.get()));
       }
       return directory;

@@ -27,6 +27,11 @@ public record ClusterRequests(Environment environment, Config config) {
   private static final String FILE_NAME = "ETCD_INIT_SNAPSHOT_FILENAME";
   private static final String DIRECTORY = "ETCD_INIT_SNAPSHOTS_DIR";
 
+  private static final String WITHOUT_BACKUP =
+      FROM_SNAPSHOT
+          + " is not read beside ETCD_AUTO_RESTORE, which has found no backup. To begin with its"
+          + " file, give that as ETCD_INITIAL_SNAPSHOT; to begin empty, remove the variable";
+
   /// The variables of a restore that the image reads.
   static final List<String> OF_RESTORE = List.of(FROM_SNAPSHOT, FILE_NAME, DIRECTORY);
 
@@ -58,14 +63,7 @@ public record ClusterRequests(Environment environment, Config config) {
           FROM_SNAPSHOT
               + " has no effect, because this member has data, joins a cluster, or has another"
               + " restore");
-      if (mayBootstrap) {
-        settings =
-            settings.requiringData(
-                FROM_SNAPSHOT
-                    + " is not read beside ETCD_AUTO_RESTORE, which has found no backup. To begin"
-                    + " with its file, give that as ETCD_INITIAL_SNAPSHOT; to begin empty, remove"
-                    + " the variable");
-      }
+      settings = mayBootstrap ? settings.requiringData(WITHOUT_BACKUP) : settings;
     } else if (environment.isInImage() && mayRestore) {
       var obstacle = obstacleToRestore(settings);
       obstacle.ifPresent(unmet::add);

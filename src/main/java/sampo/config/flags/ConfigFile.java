@@ -1,5 +1,6 @@
 package sampo.config.flags;
 
+import com.google.common.base.Joiner;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
@@ -10,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.LoaderOptions;
@@ -43,6 +45,10 @@ record ConfigFile(Path file, CommandSpec command) {
   /// A larger file is certainly not a configuration file.
   private static final int LARGEST_BYTES = 1 << 20;
 
+  /// The end of a document, and a later line with a key.
+  private static final Pattern FURTHER_DOCUMENT =
+      Pattern.compile("(?m)^(---|\\.\\.\\.)(?s:.*?)^[^#\\n]*:");
+
   /// The content of a file.
   ///
   /// @param flags in the order of the file
@@ -67,14 +73,14 @@ record ConfigFile(Path file, CommandSpec command) {
   Content read(@Nullable String text) {
     var content =
         new Content(new ArrayList<>(), new LinkedHashMap<>(), new ArrayList<>(), new ArrayList<>());
-    var top = entries(load(text, content), content.notes);
+    var top = entries(load(text, content), content);
     for (Entry entry : top) {
       ConfigSection section = ConfigSection.ofKey(entry.name());
       if (section == null) {
         add(content, ConfigSection.TOP, entry);
       } else if (!isNull(entry.value)) {
         var within = map(entry.value, entry.key);
-        entries(within, content.notes).forEach(inner -> add(content, section, inner));
+        entries(within, content).forEach(inner -> add(content, section, inner));
       }
     }
     if (!content.sources.containsKey("data-dir")) {
@@ -134,9 +140,7 @@ record ConfigFile(Path file, CommandSpec command) {
         content.unmet.add(
             file + " is empty: bring its settings back, or write {} for the defaults");
       }
-      // As in etcd, further documents are ignored.
-      var documents = new Yaml().composeAll(new StringReader(text)).iterator();
-      return documents.hasNext() ? documents.next() : null;
+      return firstDocument(text, content);
     } catch (NoSuchFileException missing) {
       throw new InvalidSettings(file + " does not exist");
     } catch (MarkedYAMLException malformed) {
@@ -161,6 +165,30 @@ record ConfigFile(Path file, CommandSpec command) {
     }
   }
 
+  /// As in etcd, further documents are not parsed, so that they may be malformed.
+  private @Nullable Node firstDocument(String text, Content content) {
+    var documents = new Yaml().composeAll(new StringReader(text)).iterator();
+    if (!documents.hasNext()) {
+      return null;
+    }
+    Node first = documents.next();
+    int line = first.getEndMark().getLine();
+    String rest = text.lines().skip(line).collect(Collectors.joining("\n"));
+    if (FURTHER_DOCUMENT.matcher(rest).find()) {
+      String note = "%s: only the first document counts: remove the --- after line %d";
+      ignore(note.formatted(file, line), rest, content);
+    }
+    return first;
+  }
+
+  /// Reports a part of the file that has no effect.
+  private static void ignore(String note, String part, Content content) {
+    content.notes.add(note);
+    if (UnreadRequests.areIn(part)) {
+      content.unmet.add(note);
+    }
+  }
+
   private String explain(MarkedYAMLException malformed, String text) {
     var mark = malformed.getProblemMark();
     String why = YamlProblems.explain(malformed);
@@ -181,7 +209,7 @@ record ConfigFile(Path file, CommandSpec command) {
     return found.isEmpty() ? "" : "; there is " + String.join(" and ", found);
   }
 
-  private List<Entry> entries(@Nullable Node node, List<String> notes) {
+  private List<Entry> entries(@Nullable Node node, Content content) {
     if (node == null || isNull(node)) {
       return List.of();
     }
@@ -189,25 +217,45 @@ record ConfigFile(Path file, CommandSpec command) {
     for (NodeTuple pair : map(node, "its content").getValue()) {
       int line = pair.getKeyNode().getStartMark().getLine() + 1;
       if (pair.getKeyNode().getTag().equals(Tag.MERGE)) {
-        merged(pair.getValueNode(), notes).forEach(e -> entries.putIfAbsent(e.name(), e));
+        merged(pair.getValueNode(), content).forEach(e -> entries.putIfAbsent(e.name(), e));
         continue;
       }
       var entry = new Entry(scalar(pair.getKeyNode(), "a key"), line, pair.getValueNode());
       Entry before = entries.put(entry.name(), entry);
       if (before != null) {
-        notes.add(
+        ignore(
             "%s: line %d has no effect, because line %d sets %s again"
-                .formatted(file, before.line, line, entry.key));
+                .formatted(file, before.line, line, entry.key),
+            dropped(before.value, entry.value),
+            content);
       }
     }
     return List.copyOf(entries.values());
   }
 
+  /// The lines of a map whose keys the map that replaces it lacks.
+  private static String dropped(Node before, Node after) {
+    var lines = scalars(before);
+    lines.keySet().removeAll(scalars(after).keySet());
+    return Joiner.on("\n").withKeyValueSeparator(": ").join(lines);
+  }
+
+  private static Map<String, String> scalars(Node node) {
+    var found = new LinkedHashMap<String, String>();
+    for (NodeTuple pair : node instanceof MappingNode map ? map.getValue() : List.<NodeTuple>of()) {
+      if (pair.getKeyNode() instanceof ScalarNode key
+          && pair.getValueNode() instanceof ScalarNode value) {
+        found.put(key.getValue(), value.getValue());
+      }
+    }
+    return found;
+  }
+
   /// The entries that `<<` takes from other maps.
-  private List<Entry> merged(Node node, List<String> notes) {
+  private List<Entry> merged(Node node, Content content) {
     return node instanceof SequenceNode maps
-        ? maps.getValue().stream().flatMap(map -> entries(map, notes).stream()).toList()
-        : entries(node, notes);
+        ? maps.getValue().stream().flatMap(map -> entries(map, content).stream()).toList()
+        : entries(node, content);
   }
 
   private void add(Content content, ConfigSection section, Entry entry) {

@@ -3,6 +3,7 @@ package sampo.config.flags;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import picocli.CommandLine.ParseResult;
 
@@ -36,7 +37,17 @@ final class UnreadRequests {
           "initial-snapshot-to",
           "initial-snapshot-timeline");
 
+  private static final Pattern IN_YAML =
+      Pattern.compile(
+          "(?im)^[^#\\n]*?(?<![\\w-])(?:%s)[\"']?\\h*:\\h*[\"']?([^\"'#,}\\n]*)"
+              .formatted(String.join("|", FLAGS)));
+
   private UnreadRequests() {}
+
+  /// Whether a line of YAML asks for such a flag.
+  static boolean areIn(String yaml) {
+    return IN_YAML.matcher(yaml).results().anyMatch(line -> asks(line.group(1)));
+  }
 
   /// One line for each place that asks for such a flag in vain.
   ///

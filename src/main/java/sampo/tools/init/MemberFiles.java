@@ -32,7 +32,8 @@ final class MemberFiles {
   private static final Pattern URLS =
       Pattern.compile("(?s)\nname: '[^\n]*\nadvertise-client-urls: .*");
 
-  private static final Pattern TOKEN = Pattern.compile("(?im)^[^#\\n]*initial-cluster-token");
+  private static final Pattern DEFAULT_TOKEN =
+      Pattern.compile("(?im)^[^#\\n]*initial-cluster-token\\W*etcd-cluster");
 
   /// A path that needs no quotes in a shell or in a unit of systemd.
   private static final String PLAIN_PATH = "(/[\\w.+@-]+)+";
@@ -60,7 +61,8 @@ final class MemberFiles {
             files.path(SHARED), shared + "advertise-client-urls: https://localhost:2379\n");
     // A line without a value gives the default.
     String token = read.settings().initialCluster().token();
-    if (!TOKEN.matcher(shared).find() || token.isBlank() || !shared.contains(token)) {
+    if (token.isBlank()
+        || (token.equals("etcd-cluster") && !DEFAULT_TOKEN.matcher(shared).find())) {
       throw new InvalidSettings(
           ("%s has no initial-cluster-token, so the machines would get the settings of another"
                   + " cluster. Add that line. If the file was emptied, delete it: sampo init then"
