@@ -1,6 +1,7 @@
 package sampo.cli.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -298,6 +299,17 @@ final class RecoveryTest {
     restoreAutomatically("--initial-snapshot=" + away, "--initial-snapshot-accept-loss");
     start("a");
     allHave("in the file");
+  }
+
+  @Test
+  void aMemberWhoseVariablesAskForDataStopsIfItFindsNoBackup() {
+    cluster("a");
+    restoreAutomatically();
+    var words = flags.get("a").with(common.toArray(String[]::new)).words();
+    var settings = Configuration.parse(words.toArray(String[]::new)).settings();
+    var asking = settings.requiringData("no backup");
+    assertThatThrownBy(() -> Server.start(asking, SampoNode::start, RecoveryTest::run).close())
+        .hasMessage("no backup");
   }
 
   /// These are the steps of the command for members that have all lost their journals.
