@@ -114,7 +114,6 @@ public final class ReceivedStore implements AutoCloseable {
     clear();
     Directories.delete(partial);
     PrivateFiles.createFolder(received);
-    boolean complete = false;
     try {
       Store.Installed installed;
       try (Backend rows = new StoreFiles(received).open(file)) {
@@ -124,9 +123,8 @@ public final class ReceivedStore implements AutoCloseable {
       PrivateFiles.restrictAll(received);
       Directories.sync(received);
       last = installed;
-      complete = true;
     } finally {
-      if (!complete) {
+      if (last == null) {
         Directories.delete(received);
       }
     }

@@ -126,7 +126,8 @@ record DatabaseFiles(
   }
 
   /// The manifests of the opening that [#CURRENT] names, up to the current one. There are several
-  /// only if that opening was interrupted.
+  /// only if that opening was interrupted. LevelDB in Java overwrites that file with the name of
+  /// the first manifest if it fails to look it up, so that name excludes none.
   ///
   /// @throws CorruptFile if the current one is missing
   List<Path> ownManifests(Path directory) throws IOException {
@@ -136,7 +137,8 @@ record DatabaseFiles(
     }
     long number = numberOf(current);
     long first = opening(number) == 0 ? number : opening(number) << Integer.SIZE;
-    return List.copyOf(manifests.subMap(first, true, number, true).values());
+    var own = number == 1 ? manifests : manifests.subMap(first, true, number, true);
+    return List.copyOf(own.values());
   }
 
   /// The highest number that a file can have if it was created after the oldest log of a manifest,

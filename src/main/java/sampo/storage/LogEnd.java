@@ -87,7 +87,7 @@ final class LogEnd {
   /// Marks a new volume, and names the mark of the one before it in a file that every copy
   /// overwrites. The caller makes the mark durable before the first record.
   void link(Path full, Path next) throws IOException {
-    mark(next);
+    Files.write(markOf(next, id), NO_KEY);
     Files.write(
         next.resolve(PREVIOUS),
         RowChecksum.seal(
@@ -106,10 +106,6 @@ final class LogEnd {
     return Long.parseLong(volume.getFileName().toString());
   }
 
-  private void mark(Path volume) throws IOException {
-    Files.write(markOf(volume, id), NO_KEY);
-  }
-
   /// Begins an opening. The newest volume has the mark of the id at each moment.
   ///
   /// @param last the number of its last record, which is on the disk
@@ -120,7 +116,7 @@ final class LogEnd {
       Files.write(markOf(newest, id), new byte[1]);
     }
     id = new SecureRandom().nextLong() | 1;
-    mark(newest);
+    Files.write(markOf(newest, id), NO_KEY);
     Directories.sync(newest);
     try (var idFile = new RandomAccessFile(directory.resolve("id").toFile(), "rw")) {
       idFile.write(RowChecksum.seal(NO_KEY, ByteBuffer.allocate(Long.BYTES).putLong(id).array()));

@@ -3,6 +3,7 @@ package sampo.storage;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static sampo.storage.DatabaseFiles.CURRENT;
 import static sampo.storage.DatabaseFiles.FIRST_MANIFEST;
+import static sampo.storage.DatabaseFiles.numberOf;
 import static sampo.storage.DatabaseFiles.opening;
 
 import com.google.common.collect.Iterables;
@@ -166,9 +167,9 @@ final class Preflight {
     for (Path file : own) {
       try {
         var state = read(directory, files, file);
+        long log = state.manifest.oldestLog();
         boolean counts =
-            file.equals(own.getLast())
-                || opening(state.manifest.oldestLog()) < opening(DatabaseFiles.numberOf(file));
+            file.equals(own.getLast()) || log == 0 || opening(log) < opening(numberOf(file));
         best = counts && (best == null || state.lastSequence > best.lastSequence) ? state : best;
       } catch (CorruptFile fault) {
         faults.add(fault);
