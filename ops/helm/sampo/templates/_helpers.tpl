@@ -128,7 +128,7 @@ of replicas: scaling would restart the pods that stay while others leave. */}}
 {{- end }}
 
 {{- /* Whether clients may have to prove who they are without the chart's root user: by a certificate, or because a variable has the
-password. The member checks the variables that the chart cannot read. */}}
+password. The chart cannot read the variables of a ConfigMap or a secret, so it only warns then. */}}
 {{- define "sampo.mayAuthenticate" -}}
 {{- $hasPassword := regexMatch "(?i)root.password" (toJson (list .Values.extraEnvVars .Values.command .Values.args)) }}
 {{- $needsCertificate := and .Values.auth.client.secureTransport .Values.auth.client.enableAuthentication }}

@@ -44,12 +44,20 @@ public final class StartupRules {
   }
 
   static Decision decide(Evidence evidence) {
-    Decision decision = new StartupRules(evidence).byDisk();
-    boolean beginsEmpty =
-        decision instanceof Decision.Bootstrap || decision instanceof Decision.BootstrapAlone;
-    List<String> asking = beginsEmpty ? evidence.those(StartupReport::hasSurvivor) : List.of();
-    String reason = Wait.NO_BOOTSTRAP + "%s have --continue-from, and no member has data";
-    return asking.isEmpty() ? decision : new Wait(Cause.NO_DATA, asking, reason.formatted(asking));
+    var rules = new StartupRules(evidence);
+    Decision decision = rules.byDisk();
+    return decision instanceof Decision.Bootstrap || decision instanceof Decision.BootstrapAlone
+        ? rules.unlessSurvivor(decision)
+        : decision;
+  }
+
+  /// @param beginsEmpty makes this member a voter of a new, empty cluster
+  private Decision unlessSurvivor(Decision beginsEmpty) {
+    var asking = evidence.those(StartupReport::hasSurvivor);
+    String reason = Wait.NO_BOOTSTRAP + "%s have --continue-from, and no data";
+    return asking.isEmpty()
+        ? beginsEmpty
+        : new Wait(Cause.NO_DATA, asking, reason.formatted(asking));
   }
 
   private Decision byDisk() {
@@ -329,7 +337,9 @@ public final class StartupRules {
         return join(older.values());
       }
       if (running.values().stream().allMatch(each -> each.isBootstrapping() && listsThis(each))) {
-        return evidence.silent().isEmpty() ? join(running.values()) : silent(evidence.silent());
+        return evidence.silent().isEmpty()
+            ? unlessSurvivor(join(running.values()))
+            : silent(evidence.silent());
       }
       if (flags.state().joinsByItself()
           && running.values().stream().allMatch(Serving::isOlderRelease)) {

@@ -115,14 +115,18 @@ final class ReadersTest {
       delimiter = '|',
       textBlock =
           """
-          name: a;---;client-transport-security:;  client-cert-auth: true      | first document | 1
-          ---;name: a;...;---;{"backup-dir": "/b"}                             | first document | 1
-          name: a;---;name: b;# cert-file: c;auto-tls: false;cert-file:        | first document | 0
-          client-transport-security: {auto-tls: true};client-transport-security: {}    | again | 1
-          client-transport-security: {auto-tls: false};client-transport-security: {}   | again | 0
+          name: a;---;TLS:;  client-cert-auth: true                     | first document | 1
+          ---;name: a;...;---;{"backup-dir": "/b"}                      | first document | 1
+          name: a;--- {TLS: {cert-file: '', auto-tls: true}}            | first document | 1
+          name: a;---;host-whitelist:;  - a                             | first document | 1
+          name: a;---;name: b;# cert-file: c;auto-tls: false;cert-file: | first document | 0
+          TLS: {auto-tls: true};TLS: {}                                 | again          | 1
+          TLS: {allowed-hostname: [a]};TLS: {}                          | again          | 1
+          TLS: {auto-tls: false};TLS: {}                                | again          | 0
+          listen-metrics-urls: https://a:1;TLS: &t {auto-tls: on};TLS: {<<: *t} | again | 0
           """)
   void aPartOfAFileThatDoesNotCountIsReported(String lines, String note, int unmet) {
-    var read = ofFile(lines.replace(';', '\n'));
+    var read = ofFile(lines.replace(';', '\n').replace("TLS", "client-transport-security"));
     assertThat(read.notes()).anyMatch(each -> each.contains(note));
     assertThat(read.unmet()).hasSize(unmet);
     assertThat(ofFile("---\nname: a\n---\n# name: b\n").notes()).isEmpty();

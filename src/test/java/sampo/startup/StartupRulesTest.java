@@ -222,6 +222,16 @@ final class StartupRulesTest {
   }
 
   @Test
+  void aSurvivorWithoutDataCompletesNoQuorumOfAnEmptyCluster() {
+    empty("ab", Backups.NONE);
+    others.put("c:1", new Standing.Serving(firstMembers().build()));
+    assertThat(of("a")).isInstanceOf(Decision.Join.class);
+    empty("b", Backups.NONE, CONTINUE);
+    waits("a", Cause.NO_DATA, "[b:1] have --continue-from");
+    waits("b", Cause.NO_DATA, "[b:1] have --continue-from");
+  }
+
+  @Test
   void aSurvivorDoesNotPassALaterTimelineWithItsClusterId() {
     start("c", log(5), Backups.NONE, CONTINUE);
     empty("ab", with(backups(4), new DataState(7, 11, 11, 2, 2, 2, 10, 50)));

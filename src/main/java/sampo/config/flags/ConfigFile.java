@@ -1,6 +1,5 @@
 package sampo.config.flags;
 
-import com.google.common.base.Joiner;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
@@ -45,9 +44,9 @@ record ConfigFile(Path file, CommandSpec command) {
   /// A larger file is certainly not a configuration file.
   private static final int LARGEST_BYTES = 1 << 20;
 
-  /// The end of a document, and a later line with a key.
+  /// The end of a document, and a later key.
   private static final Pattern FURTHER_DOCUMENT =
-      Pattern.compile("(?m)^(---|\\.\\.\\.)(?s:.*?)^[^#\\n]*:");
+      Pattern.compile("(?m)^(---|\\.\\.\\.)((?s:.*?)^)?[^#\\n]*:");
 
   /// The content of a file.
   ///
@@ -57,6 +56,10 @@ record ConfigFile(Path file, CommandSpec command) {
   /// @param unmet as [Configuration#unmet]
   record Content(
       List<Flag> flags, Map<String, Source> sources, List<String> notes, List<String> unmet) {
+
+    Content() {
+      this(new ArrayList<>(), new LinkedHashMap<>(), new ArrayList<>(), new ArrayList<>());
+    }
 
     String[] arguments() {
       return flags.stream().map(Flag::asArgument).toArray(String[]::new);
@@ -71,8 +74,7 @@ record ConfigFile(Path file, CommandSpec command) {
 
   /// @param text the content in place of that on the disk, unless it is null
   Content read(@Nullable String text) {
-    var content =
-        new Content(new ArrayList<>(), new LinkedHashMap<>(), new ArrayList<>(), new ArrayList<>());
+    var content = new Content();
     var top = entries(load(text, content), content);
     for (Entry entry : top) {
       ConfigSection section = ConfigSection.ofKey(entry.name());
@@ -234,21 +236,18 @@ record ConfigFile(Path file, CommandSpec command) {
   }
 
   /// The lines of a map whose keys the map that replaces it lacks.
-  private static String dropped(Node before, Node after) {
-    var lines = scalars(before);
-    lines.keySet().removeAll(scalars(after).keySet());
-    return Joiner.on("\n").withKeyValueSeparator(": ").join(lines);
+  private String dropped(Node before, Node after) {
+    var kept = within(after).stream().map(Entry::name).toList();
+    return within(before).stream()
+        .filter(entry -> !kept.contains(entry.name()) && !isEmpty(entry.value))
+        .map(
+            entry ->
+                entry.key + ": " + (entry.value instanceof ScalarNode one ? one.getValue() : "set"))
+        .collect(Collectors.joining("\n"));
   }
 
-  private static Map<String, String> scalars(Node node) {
-    var found = new LinkedHashMap<String, String>();
-    for (NodeTuple pair : node instanceof MappingNode map ? map.getValue() : List.<NodeTuple>of()) {
-      if (pair.getKeyNode() instanceof ScalarNode key
-          && pair.getValueNode() instanceof ScalarNode value) {
-        found.put(key.getValue(), value.getValue());
-      }
-    }
-    return found;
+  private List<Entry> within(Node node) {
+    return node instanceof MappingNode ? entries(node, new Content()) : List.of();
   }
 
   /// The entries that `<<` takes from other maps.

@@ -37,16 +37,21 @@ final class UnreadRequests {
           "initial-snapshot-to",
           "initial-snapshot-timeline");
 
+  /// Such a key, with its value or the first item of its list.
   private static final Pattern IN_YAML =
       Pattern.compile(
-          "(?im)^[^#\\n]*?(?<![\\w-])(?:%s)[\"']?\\h*:\\h*[\"']?([^\"'#,}\\n]*)"
-              .formatted(String.join("|", FLAGS)));
+          ("(?i)(?<![\\w-])(?:%s|allowed-cn|allowed-hostname)[\"']?\\h*:")
+                  .formatted(String.join("|", FLAGS))
+              + "(?:\\s*-)?[\\h\\[\"']*([^\\]\"',}\\n]*)");
 
   private UnreadRequests() {}
 
   /// Whether a line of YAML asks for such a flag.
   static boolean areIn(String yaml) {
-    return IN_YAML.matcher(yaml).results().anyMatch(line -> asks(line.group(1)));
+    return IN_YAML
+        .matcher(yaml.replaceAll("(?m)(^|\\h)#.*", ""))
+        .results()
+        .anyMatch(line -> asks(line.group(1)));
   }
 
   /// One line for each place that asks for such a flag in vain.
