@@ -1,8 +1,8 @@
 package actors;
 
 import java.util.Map;
-import org.iq80.leveldb.impl.Iq80DBFactory;
 import org.junit.jupiter.api.Tag;
+import sampo.fixture.PlainLevelDb;
 
 /// The same with LevelDB in Java, which members use where the native library does not work.
 @Tag("slow")
@@ -15,6 +15,6 @@ final class JournalCompactionInJavaTest extends JournalCompactionTest {
 
   @Override
   JournalRows rows() {
-    return new JournalRows(directory, Iq80DBFactory.factory);
+    return new JournalRows(directory, PlainLevelDb.factory());
   }
 }

@@ -121,8 +121,8 @@ final class LogEnd {
     try (var idFile = new RandomAccessFile(directory.resolve("id").toFile(), "rw")) {
       idFile.write(RowChecksum.seal(NO_KEY, ByteBuffer.allocate(Long.BYTES).putLong(id).array()));
       idFile.setLength(idFile.getFilePointer());
-      idFile.getChannel().force(true);
     }
+    Directories.sync(directory.resolve("id"));
     Directories.sync(directory);
     // A copy that was made of hard links would share the file.
     Files.deleteIfExists(path);

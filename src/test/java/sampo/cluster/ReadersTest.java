@@ -123,7 +123,7 @@ final class ReadersTest {
           TLS: {auto-tls: true};TLS: {}                                 | again          | 1
           TLS: {allowed-hostname: [a]};TLS: {}                          | again          | 1
           TLS: {auto-tls: false};TLS: {}                                | again          | 0
-          listen-metrics-urls: https://a:1;TLS: &t {auto-tls: on};TLS: {<<: *t} | again | 0
+          listen-metrics-urls: https://[::1]:1;TLS: &t {auto-tls: on};TLS: {<<: *t} | again | 0
           """)
   void aPartOfAFileThatDoesNotCountIsReported(String lines, String note, int unmet) {
     var read = ofFile(lines.replace(';', '\n').replace("TLS", "client-transport-security"));

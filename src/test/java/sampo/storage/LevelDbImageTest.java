@@ -14,11 +14,11 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.iq80.leveldb.impl.Iq80DBFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import sampo.fixture.PlainLevelDb;
 
 /// [LevelDbImage] and [LevelDbCheck], with files that LevelDB itself has written.
 final class LevelDbImageTest {
@@ -170,7 +170,7 @@ final class LevelDbImageTest {
 
   @Test
   void aCorruptRowInAnIntactBlockIsFound() throws IOException {
-    try (var db = Iq80DBFactory.factory.open(root.toFile(), DbOptions.of(64))) {
+    try (var db = PlainLevelDb.factory().open(root.toFile(), DbOptions.of(64))) {
       db.put(key(1), new byte[20]);
       JavaLevelDb.compact(db, FIRST, LAST);
     }

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import sampo.fixture.PlainLevelDb;
 
 /// The native LevelDB calls the functions that a member replaces, in the ways that the replacements
 /// assume. [ObservedWriter] has its own process, because a loaded library stays as it is.
@@ -92,7 +93,8 @@ final class NativeCallsTest {
     assertThat(CHECKSUMMED.getFirst())
         .isGreaterThan(2L * ObservedWriter.ROWS * ObservedWriter.ROW_BYTES);
     var options = DbOptions.of(DbOptions.OPEN_TABLES);
-    try (var store = new DbImpl(options, directory.resolve("store").toFile())) {
+    try (var store =
+        (DbImpl) PlainLevelDb.factory().open(directory.resolve("store").toFile(), options)) {
       assertThat(store.get(new byte[1])).hasSize(ObservedWriter.ROW_BYTES);
     }
   }

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import sampo.fixture.PlainLevelDb;
 
 /// LevelDB in Java holds no more tables than its limit, without help from the garbage collector.
 /// The library holds one by a descriptor or by a memory map, so both count.
@@ -32,7 +33,7 @@ final class OpenTablesTest {
   /// Each table has two rows, which are in different blocks.
   @BeforeEach
   void writeTables() throws IOException {
-    var db = new DbImpl(DbOptions.of(LIMIT), directory.toFile());
+    var db = (DbImpl) PlainLevelDb.factory().open(directory.toFile(), DbOptions.of(LIMIT));
     try (var backend = LevelDb.open((_, _) -> db, directory, new Options(), JavaLevelDb::compact)) {
       for (int row = 0; row < 2 * TABLES; row++) {
         int next = row;

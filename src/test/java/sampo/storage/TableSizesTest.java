@@ -10,6 +10,7 @@ import org.iq80.leveldb.Options;
 import org.iq80.leveldb.impl.DbImpl;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import sampo.fixture.PlainLevelDb;
 
 /// A data directory can move between the two implementations of LevelDB, also after compactions.
 final class TableSizesTest {
@@ -20,7 +21,9 @@ final class TableSizesTest {
 
   @Test
   void theNativeLibraryReadsWhatEarlierReleasesHaveCompactedInJava() throws IOException {
-    var db = new DbImpl(DbOptions.of(DbOptions.OPEN_TABLES), directory.toFile());
+    var db =
+        (DbImpl)
+            PlainLevelDb.factory().open(directory.toFile(), DbOptions.of(DbOptions.OPEN_TABLES));
     checkAndWrite(LevelDb.open((_, _) -> db, directory, new Options(), JavaLevelDb::compact));
 
     checkAndWrite(NativeLevelDb.open(directory));

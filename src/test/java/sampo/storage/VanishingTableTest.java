@@ -15,10 +15,10 @@ import java.util.function.Supplier;
 import org.iq80.leveldb.DBComparator;
 import org.iq80.leveldb.Options;
 import org.iq80.leveldb.impl.DbImpl;
-import org.iq80.leveldb.impl.Iq80DBFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import sampo.fixture.PlainLevelDb;
 
 /// The Java implementation of LevelDB can delete a table that a reader is about to open: after the
 /// reader has chosen the table, a compaction moves its rows to another one.
@@ -31,8 +31,8 @@ final class VanishingTableTest {
 
   private DbImpl open() throws IOException {
     return (DbImpl)
-        Iq80DBFactory.factory.open(
-            directory.toFile(), new Options().createIfMissing(true).comparator(order));
+        PlainLevelDb.factory()
+            .open(directory.toFile(), new Options().createIfMissing(true).comparator(order));
   }
 
   private static void put(Backend backend, String... keys) {
