@@ -44,9 +44,7 @@ record ConfigFile(Path file, CommandSpec command) {
   /// A larger file is certainly not a configuration file.
   private static final int LARGEST_BYTES = 1 << 20;
 
-  /// The end of a document, and a later key.
-  private static final Pattern FURTHER_DOCUMENT =
-      Pattern.compile("(?m)^(---|\\.\\.\\.)((?s:.*?)^)?[^#\\n]*:");
+  private static final Pattern END_OF_DOCUMENT = Pattern.compile("(?m)^(---|\\.\\.\\.)");
 
   /// The content of a file.
   ///
@@ -176,7 +174,8 @@ record ConfigFile(Path file, CommandSpec command) {
     Node first = documents.next();
     int line = first.getEndMark().getLine();
     String rest = text.lines().skip(line).collect(Collectors.joining("\n"));
-    if (FURTHER_DOCUMENT.matcher(rest).find()) {
+    var end = END_OF_DOCUMENT.matcher(rest);
+    if (end.find() && rest.substring(end.end()).replaceAll("#.*", "").contains(":")) {
       String note = "%s: only the first document counts: remove the --- after line %d";
       ignore(note.formatted(file, line), rest, content);
     }
@@ -237,7 +236,7 @@ record ConfigFile(Path file, CommandSpec command) {
 
   /// The lines of a map whose keys the map that replaces it lacks.
   private String dropped(Node before, Node after) {
-    var kept = within(after).stream().map(Entry::name).toList();
+    var kept = within(after).stream().map(Entry::name).collect(Collectors.toSet());
     return within(before).stream()
         .filter(entry -> !kept.contains(entry.name()) && !isEmpty(entry.value))
         .map(
