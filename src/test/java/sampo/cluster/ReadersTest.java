@@ -120,6 +120,10 @@ final class ReadersTest {
           name: a;--- {TLS: {cert-file: '', auto-tls: true}}            | first document | 1
           name: a;---;host-whitelist:;  - a                             | first document | 1
           name: a;---;name: b;# cert-file: c;auto-tls: false;cert-file: | first document | 0
+          name: a;---;cert-file:;  /etc/cert.pem                        | first document | 1
+          name: a;---;cert-file:;---;cert-file: null                    | first document | 0
+          name: a;---;&loop [*loop];---;{{ malformed                    | first document | 0
+          name: {{ name }};name: a                                      | again          | 0
           TLS: {auto-tls: true};TLS: {}                                 | again          | 1
           TLS: {allowed-hostname: [a]};TLS: {}                          | again          | 1
           TLS: {auto-tls: false};TLS: {}                                | again          | 0
@@ -130,6 +134,7 @@ final class ReadersTest {
     assertThat(read.notes()).anyMatch(each -> each.contains(note));
     assertThat(read.unmet()).hasSize(unmet);
     assertThat(ofFile("---\nname: a\n---\n# name: b\n").notes()).isEmpty();
+    assertThat(ofFile("--- {name: a, host-whitelist: b}").unmet()).isEmpty();
   }
 
   @Test

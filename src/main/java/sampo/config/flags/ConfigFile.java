@@ -1,5 +1,6 @@
 package sampo.config.flags;
 
+import com.google.common.collect.Sets;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
@@ -10,7 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.regex.Pattern;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.LoaderOptions;
@@ -44,8 +45,6 @@ record ConfigFile(Path file, CommandSpec command) {
   /// A larger file is certainly not a configuration file.
   private static final int LARGEST_BYTES = 1 << 20;
 
-  private static final Pattern END_OF_DOCUMENT = Pattern.compile("(?m)^(---|\\.\\.\\.)");
-
   /// The content of a file.
   ///
   /// @param flags in the order of the file
@@ -54,10 +53,6 @@ record ConfigFile(Path file, CommandSpec command) {
   /// @param unmet as [Configuration#unmet]
   record Content(
       List<Flag> flags, Map<String, Source> sources, List<String> notes, List<String> unmet) {
-
-    Content() {
-      this(new ArrayList<>(), new LinkedHashMap<>(), new ArrayList<>(), new ArrayList<>());
-    }
 
     String[] arguments() {
       return flags.stream().map(Flag::asArgument).toArray(String[]::new);
@@ -72,7 +67,8 @@ record ConfigFile(Path file, CommandSpec command) {
 
   /// @param text the content in place of that on the disk, unless it is null
   Content read(@Nullable String text) {
-    var content = new Content();
+    var content =
+        new Content(new ArrayList<>(), new LinkedHashMap<>(), new ArrayList<>(), new ArrayList<>());
     var top = entries(load(text, content), content);
     for (Entry entry : top) {
       ConfigSection section = ConfigSection.ofKey(entry.name());
@@ -165,27 +161,30 @@ record ConfigFile(Path file, CommandSpec command) {
     }
   }
 
-  /// As in etcd, further documents are not parsed, so that they may be malformed.
+  /// As in etcd, only the first document counts, and the others may be malformed.
   private @Nullable Node firstDocument(String text, Content content) {
     var documents = new Yaml().composeAll(new StringReader(text)).iterator();
-    if (!documents.hasNext()) {
-      return null;
+    Node first = documents.hasNext() ? documents.next() : null;
+    var further = new ArrayList<Node>();
+    boolean isMalformed = false;
+    try {
+      documents.forEachRemaining(further::add);
+    } catch (YAMLException _) {
+      isMalformed = true;
     }
-    Node first = documents.next();
-    int line = first.getEndMark().getLine();
-    String rest = text.lines().skip(line).collect(Collectors.joining("\n"));
-    var end = END_OF_DOCUMENT.matcher(rest);
-    if (end.find() && rest.substring(end.end()).replaceAll("#.*", "").contains(":")) {
-      String note = "%s: only the first document counts: remove the --- after line %d";
-      ignore(note.formatted(file, line), rest, content);
+    if (isMalformed || !further.stream().allMatch(ConfigFile::isEmpty)) {
+      String note = file + ": only the first document counts: remove the --- after it";
+      ignore(note, UnreadRequests.in(further), content);
     }
     return first;
   }
 
   /// Reports a part of the file that has no effect.
-  private static void ignore(String note, String part, Content content) {
+  ///
+  /// @param lost the keys for protection or for data that only this part sets
+  private static void ignore(String note, Set<String> lost, Content content) {
     content.notes.add(note);
-    if (UnreadRequests.areIn(part)) {
+    if (!lost.isEmpty()) {
       content.unmet.add(note);
     }
   }
@@ -227,26 +226,12 @@ record ConfigFile(Path file, CommandSpec command) {
         ignore(
             "%s: line %d has no effect, because line %d sets %s again"
                 .formatted(file, before.line, line, entry.key),
-            dropped(before.value, entry.value),
+            Sets.difference(
+                UnreadRequests.in(List.of(before.value)), UnreadRequests.in(List.of(entry.value))),
             content);
       }
     }
     return List.copyOf(entries.values());
-  }
-
-  /// The lines of a map whose keys the map that replaces it lacks.
-  private String dropped(Node before, Node after) {
-    var kept = within(after).stream().map(Entry::name).collect(Collectors.toSet());
-    return within(before).stream()
-        .filter(entry -> !kept.contains(entry.name()) && !isEmpty(entry.value))
-        .map(
-            entry ->
-                entry.key + ": " + (entry.value instanceof ScalarNode one ? one.getValue() : "set"))
-        .collect(Collectors.joining("\n"));
-  }
-
-  private List<Entry> within(Node node) {
-    return node instanceof MappingNode ? entries(node, new Content()) : List.of();
   }
 
   /// The entries that `<<` takes from other maps.
@@ -299,7 +284,7 @@ record ConfigFile(Path file, CommandSpec command) {
     };
   }
 
-  private static boolean isEmpty(Node node) {
+  static boolean isEmpty(Node node) {
     return switch (node) {
       case SequenceNode list -> list.getValue().stream().allMatch(ConfigFile::isNull);
       case MappingNode map -> map.getValue().isEmpty();
