@@ -123,6 +123,10 @@ final class ReadersTest {
           name: a;---;cert-file:;  /etc/cert.pem                        | first document | 1
           name: a;---;cert-file:;---;cert-file: null                    | first document | 0
           name: a;---;&loop [*loop];---;{{ malformed                    | first document | 0
+          name: a;---;a: "\\UFFFFFFFF"                                   | first document | 0
+          host-whitelist: a;---;host-whitelist: a;auto-tls: no          | first document | 0
+          <<: {TLS: {}};<<: {TLS: {auto-tls: true}}                     | line 2 has no  | 1
+          x: &t {auto-tls: true};x: &u {}                               | again          | 0
           name: {{ name }};name: a                                      | again          | 0
           TLS: {auto-tls: true};TLS: {}                                 | again          | 1
           TLS: {allowed-hostname: [a]};TLS: {}                          | again          | 1

@@ -1,6 +1,5 @@
 package sampo.config.flags;
 
-import com.google.common.collect.Sets;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
@@ -11,7 +10,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.LoaderOptions;
@@ -69,15 +67,26 @@ record ConfigFile(Path file, CommandSpec command) {
   Content read(@Nullable String text) {
     var content =
         new Content(new ArrayList<>(), new LinkedHashMap<>(), new ArrayList<>(), new ArrayList<>());
-    var top = entries(load(text, content), content);
+    List<Node> documents = load(text, content);
+    var top = entries(documents.isEmpty() ? null : documents.getFirst(), content.notes);
+    var ignored = AskedFlags.in(documents);
     for (Entry entry : top) {
       ConfigSection section = ConfigSection.ofKey(entry.name());
       if (section == null) {
+        ignored.remove(entry.name());
         add(content, ConfigSection.TOP, entry);
       } else if (!isNull(entry.value)) {
-        var within = map(entry.value, entry.key);
-        entries(within, content).forEach(inner -> add(content, section, inner));
+        for (Entry inner : entries(map(entry.value, entry.key), content.notes)) {
+          ignored.remove(section.flag(inner.name()));
+          add(content, section, inner);
+        }
       }
+    }
+    for (int line : ignored.values()) {
+      String note =
+          "%s: line %d has no effect: move it into the first document, and write its section once";
+      content.notes.add(note.formatted(file, line));
+      content.unmet.add(note.formatted(file, line));
     }
     if (!content.sources.containsKey("data-dir")) {
       top.stream().filter(e -> e.name().equals("name")).forEach(e -> findFolder(content, e.value));
@@ -123,7 +132,7 @@ record ConfigFile(Path file, CommandSpec command) {
     }
   }
 
-  private @Nullable Node load(@Nullable String given, Content content) {
+  private List<Node> load(@Nullable String given, Content content) {
     String text = "";
     try {
       if (given == null && Files.size(file) > LARGEST_BYTES) {
@@ -136,7 +145,7 @@ record ConfigFile(Path file, CommandSpec command) {
         content.unmet.add(
             file + " is empty: bring its settings back, or write {} for the defaults");
       }
-      return firstDocument(text, content);
+      return documents(text, content.notes);
     } catch (NoSuchFileException missing) {
       throw new InvalidSettings(file + " does not exist");
     } catch (MarkedYAMLException malformed) {
@@ -161,32 +170,24 @@ record ConfigFile(Path file, CommandSpec command) {
     }
   }
 
-  /// As in etcd, only the first document counts, and the others may be malformed.
-  private @Nullable Node firstDocument(String text, Content content) {
-    var documents = new Yaml().composeAll(new StringReader(text)).iterator();
-    Node first = documents.hasNext() ? documents.next() : null;
-    var further = new ArrayList<Node>();
-    boolean isMalformed = false;
+  /// The documents up to a malformed one. As in etcd, only the first counts, and must be YAML.
+  private List<Node> documents(String text, List<String> notes) {
+    var documents = new ArrayList<Node>();
+    var next = new Yaml().composeAll(new StringReader(text)).iterator();
+    if (next.hasNext()) {
+      documents.add(next.next());
+    }
+    boolean hasMore = true;
     try {
-      documents.forEachRemaining(further::add);
-    } catch (YAMLException _) {
-      isMalformed = true;
+      next.forEachRemaining(documents::add);
+      hasMore = !documents.stream().skip(1).allMatch(ConfigFile::isEmpty);
+    } catch (RuntimeException _) {
+      // SnakeYAML also has other exceptions than its own for a malformed text.
     }
-    if (isMalformed || !further.stream().allMatch(ConfigFile::isEmpty)) {
-      String note = file + ": only the first document counts: remove the --- after it";
-      ignore(note, UnreadRequests.in(further), content);
+    if (hasMore) {
+      notes.add(file + ": only the first document counts, and the text after it has no effect");
     }
-    return first;
-  }
-
-  /// Reports a part of the file that has no effect.
-  ///
-  /// @param lost the keys for protection or for data that only this part sets
-  private static void ignore(String note, Set<String> lost, Content content) {
-    content.notes.add(note);
-    if (!lost.isEmpty()) {
-      content.unmet.add(note);
-    }
+    return documents;
   }
 
   private String explain(MarkedYAMLException malformed, String text) {
@@ -209,7 +210,7 @@ record ConfigFile(Path file, CommandSpec command) {
     return found.isEmpty() ? "" : "; there is " + String.join(" and ", found);
   }
 
-  private List<Entry> entries(@Nullable Node node, Content content) {
+  private List<Entry> entries(@Nullable Node node, List<String> notes) {
     if (node == null || isNull(node)) {
       return List.of();
     }
@@ -217,28 +218,25 @@ record ConfigFile(Path file, CommandSpec command) {
     for (NodeTuple pair : map(node, "its content").getValue()) {
       int line = pair.getKeyNode().getStartMark().getLine() + 1;
       if (pair.getKeyNode().getTag().equals(Tag.MERGE)) {
-        merged(pair.getValueNode(), content).forEach(e -> entries.putIfAbsent(e.name(), e));
+        merged(pair.getValueNode(), notes).forEach(e -> entries.putIfAbsent(e.name(), e));
         continue;
       }
       var entry = new Entry(scalar(pair.getKeyNode(), "a key"), line, pair.getValueNode());
       Entry before = entries.put(entry.name(), entry);
       if (before != null) {
-        ignore(
+        notes.add(
             "%s: line %d has no effect, because line %d sets %s again"
-                .formatted(file, before.line, line, entry.key),
-            Sets.difference(
-                UnreadRequests.in(List.of(before.value)), UnreadRequests.in(List.of(entry.value))),
-            content);
+                .formatted(file, before.line, line, entry.key));
       }
     }
     return List.copyOf(entries.values());
   }
 
   /// The entries that `<<` takes from other maps.
-  private List<Entry> merged(Node node, Content content) {
+  private List<Entry> merged(Node node, List<String> notes) {
     return node instanceof SequenceNode maps
-        ? maps.getValue().stream().flatMap(map -> entries(map, content).stream()).toList()
-        : entries(node, content);
+        ? maps.getValue().stream().flatMap(map -> entries(map, notes).stream()).toList()
+        : entries(node, notes);
   }
 
   private void add(Content content, ConfigSection section, Entry entry) {
@@ -284,7 +282,7 @@ record ConfigFile(Path file, CommandSpec command) {
     };
   }
 
-  static boolean isEmpty(Node node) {
+  private static boolean isEmpty(Node node) {
     return switch (node) {
       case SequenceNode list -> list.getValue().stream().allMatch(ConfigFile::isNull);
       case MappingNode map -> map.getValue().isEmpty();

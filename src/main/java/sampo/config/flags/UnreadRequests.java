@@ -1,26 +1,16 @@
 package sampo.config.flags;
 
-import com.google.common.collect.Sets;
-import java.util.ArrayDeque;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Stream;
-import org.yaml.snakeyaml.nodes.MappingNode;
-import org.yaml.snakeyaml.nodes.Node;
-import org.yaml.snakeyaml.nodes.NodeTuple;
-import org.yaml.snakeyaml.nodes.ScalarNode;
-import org.yaml.snakeyaml.nodes.SequenceNode;
 import picocli.CommandLine.ParseResult;
 
 /// Finds the flags for protection or for data that are given only where a member does not read
 /// them: beside a configuration file, or in a variable of another form.
 final class UnreadRequests {
 
-  private static final List<String> FLAGS =
+  static final List<String> FLAGS =
       List.of(
           "cert-file",
           "auto-tls",
@@ -46,34 +36,7 @@ final class UnreadRequests {
           "initial-snapshot-to",
           "initial-snapshot-timeline");
 
-  /// The keys of the sections for TLS that differ from their flags.
-  private static final List<String> TLS_KEYS = List.of("allowed-cn", "allowed-hostname");
-
   private UnreadRequests() {}
-
-  /// The keys of such flags that some nodes of YAML set, at any depth. Aliases may form cycles.
-  static Set<String> in(List<Node> nodes) {
-    var found = new HashSet<String>();
-    Set<Node> seen = Sets.newIdentityHashSet();
-    for (var left = new ArrayDeque<>(nodes); !left.isEmpty(); ) {
-      Node node = left.remove();
-      if (node instanceof SequenceNode list && seen.add(node)) {
-        left.addAll(list.getValue());
-      } else if (node instanceof MappingNode map && seen.add(node)) {
-        for (NodeTuple pair : map.getValue()) {
-          Node value = pair.getValueNode();
-          left.add(value);
-          if (pair.getKeyNode() instanceof ScalarNode key
-              && !ConfigFile.isEmpty(value)
-              && (!(value instanceof ScalarNode scalar) || asks(scalar.getValue()))) {
-            found.add(key.getValue().toLowerCase(Locale.ROOT));
-          }
-        }
-      }
-    }
-    found.removeIf(key -> !FLAGS.contains(key) && !TLS_KEYS.contains(key));
-    return found;
-  }
 
   /// One line for each place that asks for such a flag in vain.
   ///
