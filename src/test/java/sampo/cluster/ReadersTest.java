@@ -125,8 +125,11 @@ final class ReadersTest {
           name: a;---;&loop [*loop];---;{{ malformed                    | first document | 0
           name: a;---;a: "\\UFFFFFFFF"                                   | first document | 0
           host-whitelist: a;---;host-whitelist: a;auto-tls: no          | first document | 0
-          <<: {TLS: {}};<<: {TLS: {auto-tls: true}}                     | line 2 has no  | 1
+          <<: {TLS: {}};<<: {TLS: {auto-tls: true}}                     | does not set   | 1
           x: &t {auto-tls: true};x: &u {}                               | again          | 0
+          x: &t {auto-tls: true};TLS: {auto-tls: false, <<: *t}         | line 1 has no  | 0
+          auto-tls: true;TLS: {auto-tls: false}                         | effect beside  | 0
+          name: a;---;- auto-tls: true                                  | first document | 0
           name: {{ name }};name: a                                      | again          | 0
           TLS: {auto-tls: true};TLS: {}                                 | again          | 1
           TLS: {allowed-hostname: [a]};TLS: {}                          | again          | 1

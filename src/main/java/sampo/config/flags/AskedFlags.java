@@ -28,7 +28,9 @@ final class AskedFlags {
   /// The number of a line that asks for it, for each flag.
   static Map<String, Integer> in(List<Node> documents) {
     var asked = new AskedFlags();
-    documents.forEach(document -> asked.visit(document, ConfigSection.TOP));
+    documents.stream()
+        .filter(MappingNode.class::isInstance)
+        .forEach(document -> asked.visit(document, ConfigSection.TOP));
     return asked.lines;
   }
 
@@ -63,6 +65,6 @@ final class AskedFlags {
             item ->
                 item instanceof ScalarNode scalar
                     && !item.getTag().equals(Tag.NULL)
-                    && !scalar.getValue().matches("(?i)|\\*|0|n|no|off|false"));
+                    && !scalar.getValue().strip().matches("(?i)|\\*|0|n|no|off|f|false"));
   }
 }

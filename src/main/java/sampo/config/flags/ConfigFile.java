@@ -82,12 +82,13 @@ record ConfigFile(Path file, CommandSpec command) {
         }
       }
     }
-    for (int line : ignored.values()) {
-      String note =
-          "%s: line %d has no effect: move it into the first document, and write its section once";
-      content.notes.add(note.formatted(file, line));
-      content.unmet.add(note.formatted(file, line));
-    }
+    ignored.forEach(
+        (flag, line) -> {
+          String note =
+              "%s: line %d does not set %s: write its section once, in the first document";
+          content.notes.add(note.formatted(file, line, flag));
+          content.unmet.add(note.formatted(file, line, flag));
+        });
     if (!content.sources.containsKey("data-dir")) {
       top.stream().filter(e -> e.name().equals("name")).forEach(e -> findFolder(content, e.value));
     }
@@ -218,18 +219,27 @@ record ConfigFile(Path file, CommandSpec command) {
     for (NodeTuple pair : map(node, "its content").getValue()) {
       int line = pair.getKeyNode().getStartMark().getLine() + 1;
       if (pair.getKeyNode().getTag().equals(Tag.MERGE)) {
-        merged(pair.getValueNode(), notes).forEach(e -> entries.putIfAbsent(e.name(), e));
+        for (Entry entry : merged(pair.getValueNode(), notes)) {
+          // In etcd, a merge replaces the lines before it.
+          Entry kept = entries.putIfAbsent(entry.name(), entry);
+          if (kept != null && kept.line != entry.line) {
+            notes.add(overridden(entry, kept));
+          }
+        }
         continue;
       }
       var entry = new Entry(scalar(pair.getKeyNode(), "a key"), line, pair.getValueNode());
       Entry before = entries.put(entry.name(), entry);
       if (before != null) {
-        notes.add(
-            "%s: line %d has no effect, because line %d sets %s again"
-                .formatted(file, before.line, line, entry.key));
+        notes.add(overridden(before, entry));
       }
     }
     return List.copyOf(entries.values());
+  }
+
+  private String overridden(Entry lost, Entry kept) {
+    return "%s: line %d has no effect, because line %d sets %s again"
+        .formatted(file, lost.line, kept.line, kept.key);
   }
 
   /// The entries that `<<` takes from other maps.
@@ -264,7 +274,10 @@ record ConfigFile(Path file, CommandSpec command) {
     var place = "\"%s\" in line %d".formatted(entry.key, entry.line);
     content.flags.add(new Flag(flag.name(), YamlValues.translate(option, flag.value(), isQuoted)));
     var source = new Source(place, value);
-    content.sources.put(flag.name(), source);
+    Source before = content.sources.put(flag.name(), source);
+    if (before != null && !before.value().equals(value)) {
+      content.notes.add("%s: %s has no effect beside %s".formatted(file, before.place(), place));
+    }
     String note = Source.note(option, source);
     if (note != null) {
       content.notes.add(file + ": " + note);
