@@ -134,10 +134,19 @@ final class ReadersTest {
           TLS: {auto-tls: true};TLS: {}                                 | again          | 1
           TLS: {allowed-hostname: [a]};TLS: {}                          | again          | 1
           TLS: {auto-tls: false};TLS: {}                                | again          | 0
+          TLS: {auto-tls: true};TLS: {cert-file: c, key-file: k};HTTPS  | again          | 0
+          TLS: {cert-file: c, key-file: k};TLS: {auto-tls: true};HTTPS  | does not set   | 1
+          TLS: {trusted-ca-file: };---;TLS: {trusted-ca-file: ca}       | does not set   | 1
+          host-whitelist: a;host-whitelist:                             | again          | 0
           listen-metrics-urls: https://[::1]:1;TLS: &t {auto-tls: on};TLS: {<<: *t} | again | 0
           """)
   void aPartOfAFileThatDoesNotCountIsReported(String lines, String note, int unmet) {
-    var read = ofFile(lines.replace(';', '\n').replace("TLS", "client-transport-security"));
+    var read =
+        ofFile(
+            lines
+                .replace(';', '\n')
+                .replace("TLS", "client-transport-security")
+                .replace("HTTPS", "listen-metrics-urls: https://[::1]:1"));
     assertThat(read.notes()).anyMatch(each -> each.contains(note));
     assertThat(read.unmet()).hasSize(unmet);
     assertThat(ofFile("---\nname: a\n---\n# name: b\n").notes()).isEmpty();

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -69,26 +70,20 @@ record ConfigFile(Path file, CommandSpec command) {
         new Content(new ArrayList<>(), new LinkedHashMap<>(), new ArrayList<>(), new ArrayList<>());
     List<Node> documents = load(text, content);
     var top = entries(documents.isEmpty() ? null : documents.getFirst(), content.notes);
-    var ignored = AskedFlags.in(documents);
+    var counting = new HashMap<String, Entry>();
     for (Entry entry : top) {
       ConfigSection section = ConfigSection.ofKey(entry.name());
       if (section == null) {
-        ignored.remove(entry.name());
+        counting.put(entry.name(), entry);
         add(content, ConfigSection.TOP, entry);
       } else if (!isNull(entry.value)) {
         for (Entry inner : entries(map(entry.value, entry.key), content.notes)) {
-          ignored.remove(section.flag(inner.name()));
+          counting.put(section.flag(inner.name()), inner);
           add(content, section, inner);
         }
       }
     }
-    ignored.forEach(
-        (flag, line) -> {
-          String note =
-              "%s: line %d does not set %s: write its section once, in the first document";
-          content.notes.add(note.formatted(file, line, flag));
-          content.unmet.add(note.formatted(file, line, flag));
-        });
+    AskedFlags.in(documents).forEach((flag, line) -> reportIfUnmet(content, counting, flag, line));
     if (!content.sources.containsKey("data-dir")) {
       top.stream().filter(e -> e.name().equals("name")).forEach(e -> findFolder(content, e.value));
     }
@@ -96,6 +91,24 @@ record ConfigFile(Path file, CommandSpec command) {
       content.notes.add(file + " sets nothing, so every setting has its default");
     }
     return content;
+  }
+
+  /// Reports a line that asks for a flag, unless a line that counts decides it. An empty one does
+  /// so only if it comes later: before, it is a placeholder, as in etcd's sample.
+  private void reportIfUnmet(Content content, Map<String, Entry> counting, String flag, int line) {
+    Entry own = counting.get(flag);
+    boolean isDecided =
+        (own != null && own.line >= line)
+            || UnreadRequests.meeting(flag)
+                .map(counting::get)
+                .anyMatch(entry -> entry != null && !isEmpty(entry.value));
+    if (!isDecided) {
+      String note =
+          "%s: line %d does not set %s: write its section once, in the first document"
+              .formatted(file, line, flag);
+      content.notes.add(note);
+      content.unmet.add(note);
+    }
   }
 
   /// Gives a flag the value of a variable, in place of the one that the file may have.

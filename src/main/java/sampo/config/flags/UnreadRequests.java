@@ -45,7 +45,8 @@ final class UnreadRequests {
       Map<String, Object> effective, boolean hasFile, ParseResult parsed, Environment environment) {
     var overridden = environment.overrides().keySet();
     return FLAGS.stream()
-        .filter(flag -> !asks(effective.getOrDefault(flag, "")) && !overridden.contains(flag))
+        .filter(flag -> !overridden.contains(flag))
+        .filter(flag -> meeting(flag).noneMatch(each -> asks(effective.getOrDefault(each, ""))))
         .flatMap(
             flag ->
                 places(flag, parsed, environment)
@@ -57,6 +58,11 @@ final class UnreadRequests {
                                 : "%s has no effect: give its value as %s"
                                     .formatted(place, FlagNames.variable(flag))))
         .toList();
+  }
+
+  /// The flags that meet a request for this one. A certificate takes the place of `auto-tls`.
+  static Stream<String> meeting(String flag) {
+    return Stream.of(flag, flag.replace("auto-tls", "cert-file"));
   }
 
   /// Bitnami's image reads `ETCD_CFG_NAME`, and the file that `ETCD_NAME_FILE` names.

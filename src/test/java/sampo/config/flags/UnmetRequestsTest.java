@@ -53,6 +53,21 @@ final class UnmetRequestsTest {
             "--initial-snapshot has no effect: set initial-snapshot in the file of --config-file");
   }
 
+  @Test
+  void aCertificateInTheFileMeetsAutoTlsBesideIt() throws IOException {
+    String text =
+        """
+        listen-metrics-urls: https://[::1]:1
+        client-transport-security: {cert-file: c, key-file: k}
+        """;
+    Path file = Files.writeString(directory.resolve("a.yml"), text);
+    var variables = Map.of("ETCD_AUTO_TLS", "true", "ETCD_PEER_AUTO_TLS", "true");
+    assertThat(inEnvironment(variables, "--config-file=" + file).unmet())
+        .singleElement()
+        .asString()
+        .startsWith("ETCD_PEER_AUTO_TLS");
+  }
+
   @ParameterizedTest
   @CsvSource({"'', 1", "' ', 1", "'{}', 0", "'# name: a', 0"})
   void anEmptiedFileIsUnmet(String text, int lines) {
