@@ -138,6 +138,7 @@ final class ReadersTest {
           TLS: {cert-file: c, key-file: k};TLS: {auto-tls: true};HTTPS  | does not set   | 1
           TLS: {trusted-ca-file: };---;TLS: {trusted-ca-file: ca}       | does not set   | 1
           host-whitelist: a;host-whitelist:                             | again          | 0
+          auto-tls: ;TLS: {auto-tls: };auto-tls: true;HTTPS             | again          | 0
           listen-metrics-urls: https://[::1]:1;TLS: &t {auto-tls: on};TLS: {<<: *t} | again | 0
           """)
   void aPartOfAFileThatDoesNotCountIsReported(String lines, String note, int unmet) {

@@ -100,8 +100,8 @@ record ConfigFile(Path file, CommandSpec command) {
     boolean isDecided =
         (own != null && own.line >= line)
             || UnreadRequests.meeting(flag)
-                .map(counting::get)
-                .anyMatch(entry -> entry != null && !isEmpty(entry.value));
+                .map(content.sources::get)
+                .anyMatch(source -> source != null && !source.value().isEmpty());
     if (!isDecided) {
       String note =
           "%s: line %d does not set %s: write its section once, in the first document"

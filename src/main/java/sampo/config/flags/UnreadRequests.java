@@ -60,9 +60,15 @@ final class UnreadRequests {
         .toList();
   }
 
-  /// The flags that meet a request for this one. A certificate takes the place of `auto-tls`.
+  /// The flags that meet a request for this one. A certificate takes the place of `auto-tls`, and a
+  /// CA demands certificates. Clients need `client-cert-auth` besides, to be users by them.
   static Stream<String> meeting(String flag) {
-    return Stream.of(flag, flag.replace("auto-tls", "cert-file"));
+    return switch (flag) {
+      case "auto-tls" -> Stream.of(flag, "cert-file");
+      case "peer-auto-tls" -> Stream.of(flag, "peer-cert-file");
+      case "peer-client-cert-auth" -> Stream.of(flag, "peer-trusted-ca-file");
+      default -> Stream.of(flag);
+    };
   }
 
   /// Bitnami's image reads `ETCD_CFG_NAME`, and the file that `ETCD_NAME_FILE` names.

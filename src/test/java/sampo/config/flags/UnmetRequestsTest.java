@@ -68,6 +68,22 @@ final class UnmetRequestsTest {
         .startsWith("ETCD_PEER_AUTO_TLS");
   }
 
+  @Test
+  void aCaMeetsClientCertAuthOnlyForPeers() throws IOException {
+    String text =
+        """
+        client-transport-security: &tls {cert-file: c, key-file: k, trusted-ca-file: ca}
+        peer-transport-security: *tls
+        """;
+    Path file = Files.writeString(directory.resolve("a.yml"), text);
+    var variables = Map.of("ETCD_CLIENT_CERT_AUTH", "true", "ETCD_PEER_CLIENT_CERT_AUTH", "true");
+    assertThat(inEnvironment(variables, "--config-file=" + file).unmet())
+        .filteredOn(line -> line.startsWith("ETCD_"))
+        .singleElement()
+        .asString()
+        .startsWith("ETCD_CLIENT_CERT_AUTH");
+  }
+
   @ParameterizedTest
   @CsvSource({"'', 1", "' ', 1", "'{}', 0", "'# name: a', 0"})
   void anEmptiedFileIsUnmet(String text, int lines) {
