@@ -85,8 +85,8 @@ final class Disasters {
     site.shell().run("etcdctl get /app/orders/1 | grep -x right");
   }
 
-  /// Two members bootstrap an empty cluster with the state `new` while the third is off. The
-  /// application has no user there.
+  /// Two members bootstrap an empty cluster with the state `new` while the third is off, and the
+  /// bucket too, whose member list would make them wait. The application has no user there.
   private static void split(Site site) {
     site.whileAllHaveTheWrites(
         FIRST_MACHINES,
@@ -95,6 +95,7 @@ final class Disasters {
           MAJORITY.forEach(
               machine -> site.machines().run(machine, "systemctl stop sampo && rm -r " + DATA));
         });
+    site.machines().stopBucket();
     for (int machine : MAJORITY) {
       site.machines()
           .run(
@@ -108,6 +109,7 @@ final class Disasters {
       site.machines()
           .run(machine, "systemctl start sampo; sed -i '/^#initial-snapshot-id/s/#//' " + SETTINGS);
     }
+    site.machines().startBucket();
     site.shell().await("ETCDCTL_ENDPOINTS=https://10.0.0.2:2379 etcdctl put other-side ''");
     site.machines().boot(FIRST_MACHINES);
     site.shell().await("sampo doctor | grep -E '(clusters|histories)-differ'");
