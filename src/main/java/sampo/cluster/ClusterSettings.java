@@ -45,6 +45,14 @@ record ClusterSettings(
     public String toString() {
       return host + ":" + port;
     }
+
+    boolean isLoopback() {
+      try {
+        return host.equals("localhost") || InetAddress.ofLiteral(host).isLoopbackAddress();
+      } catch (IllegalArgumentException name) {
+        return false;
+      }
+    }
   }
 
   /// @throws InvalidSettings if a setting is unknown or wrong, or no member is named
@@ -142,8 +150,8 @@ record ClusterSettings(
     return Objects.requireNonNull(members.get(member));
   }
 
-  /// The flags of a member. Its client port is the one below its peer port, and only at the
-  /// loopback address: the application uses the peer port, which the secret protects.
+  /// The flags of a member. Its client port is the one below its peer port, and only at a loopback
+  /// address: the application uses the peer port, which the secret protects.
   ///
   /// @param token keeps the members of different applications apart
   /// @throws InvalidSettings if there is no data directory
@@ -165,8 +173,8 @@ record ClusterSettings(
             : "0.0.0.0";
     derived.put("listen-peer-urls", "http://" + new Address(bound, own.port));
     if (!isGiven("listen-client-urls")) {
-      derived.put("listen-client-urls", "http://127.0.0.1:" + (own.port - 1));
-      derived.put("advertise-client-urls", "http://127.0.0.1:" + (own.port - 1));
+      derived.put("listen-client-urls", "http://" + clientAddress(own));
+      derived.put("advertise-client-urls", "http://" + clientAddress(own));
     }
     addShared(derived, token);
     derived.keySet().removeIf(this::isGiven);
@@ -179,10 +187,21 @@ record ClusterSettings(
         .toList();
   }
 
+  /// Members at loopback addresses share a machine, so those with the same port cannot all listen
+  /// at 127.0.0.1.
+  private Address clientAddress(Address own) {
+    long sharing =
+        members.values().stream().filter(one -> one.isLoopback() && one.port == own.port).count();
+    boolean needsOwnHost = own.isLoopback() && sharing > 1 && !own.host.equals("localhost");
+    return new Address(needsOwnHost ? own.host : "127.0.0.1", own.port - 1);
+  }
+
   private void addShared(Map<String, String> flags, String token) {
     flags.put("initial-cluster", initialCluster());
     flags.put("initial-cluster-token", token);
     flags.put("initial-cluster-state", "auto");
+    // An application has no operator of etcd who compacts its store.
+    flags.put("protect-quota", "true");
     // A request that waits while the application starts or collects garbage is no fault.
     flags.put("warning-apply-duration", "1s");
     flags.put("warning-unary-request-duration", "3s");

@@ -65,6 +65,33 @@ final class ClusterSettingsTest {
     assertThat(member("", "m3").listenClientUrls()).hasToString("[http://127.0.0.1:4379]");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "127.0.0.2:2380,   127.0.0.1:2380, 127.0.0.2:2379",
+    "127.0.0.1:2380,   127.0.0.2:2380, 127.0.0.1:2379",
+    "127.0.0.2:2380,   localhost:2380, 127.0.0.2:2379",
+    "localhost:2380,   127.0.0.2:2380, 127.0.0.1:2379",
+    "[::1]:2380,       127.0.0.1:2380, [::1]:2379",
+    "127.0.0.2:2380,   127.0.0.1:2390, 127.0.0.1:2379",
+    "127.0.0.2:2380,   127.shop:2380,  127.0.0.1:2379",
+    "10.0.0.9:2380,    127.0.0.1:2380, 127.0.0.1:2379"
+  })
+  void onlyLoopbackMembersThatShareAPortServeClientsAtTheirOwnAddress(
+      String own, String other, String client) {
+    var settings = member("members { m2 = \"%s\", m3 = \"%s\" }".formatted(own, other), "m2");
+
+    assertThat(settings.listenClientUrls()).hasToString("[http://" + client + "]");
+    assertThat(settings.advertiseClientUrls()).isEqualTo(settings.listenClientUrls());
+  }
+
+  @Test
+  void aMemberProtectsItsQuotaUnlessAFlagSaysOtherwise() {
+    assertThat(member("", "m1").service().space().protectsQuota()).isTrue();
+    assertThat(
+            member("flags = [\"--protect-quota=false\"]", "m1").service().space().protectsQuota())
+        .isFalse();
+  }
+
   @Test
   void flagsReplaceThoseThatFollowFromTheSettings() {
     var given =
