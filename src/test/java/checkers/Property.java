@@ -123,6 +123,8 @@ public enum Property {
   WATCHERS_SPARED,
   /// With `--protect-quota`, history never leaves a modest writer without space.
   MODEST_WRITES_FIT,
+  /// With `--reserved-prefixes`, neither keys nor history leave a reserved write without space.
+  RESERVED_WRITES_FIT,
   /// [#MODEST_WRITES_FIT] and [#WRITES_RESUME] on a disk that is smaller than the quota.
   DISK_IS_A_LIMIT,
   /// A leader appends or rejects each proposal that it receives, unless its term ends.

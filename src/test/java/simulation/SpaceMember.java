@@ -84,7 +84,7 @@ final class SpaceMember {
             context,
             new Quota.Bounds(QUOTA, QUOTA * 9 / 10, context.limits().electionTimeout()),
             () -> store.view().liveBytes(),
-            new Quota.IndexMemory(() -> 0, Long.MAX_VALUE, _ -> true),
+            new Quota.IndexMemory(() -> 0, Long.MAX_VALUE, Long.MAX_VALUE, _ -> true),
             cost -> cost <= machine.disk.room(),
             new Quota.Alarms(alarms::raised, alarms::foundByMembers),
             id -> cluster.member(new MemberId(id)).isUp(),
@@ -95,7 +95,8 @@ final class SpaceMember {
             QUOTA,
             retention == null ? new AutoCompaction.Off() : new AutoCompaction.Periodic(retention),
             setup.protects(machine.member.id()),
-            "");
+            "",
+            setup.reserves() ? SpaceWrites.MODEST : "");
     var archive =
         new Compactor.Archive() {
           @Override

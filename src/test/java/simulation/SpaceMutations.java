@@ -108,6 +108,12 @@ final class SpaceMutations {
             "hasEvidence &= hasGrown(start, size, sizes);",
             ""),
         Mutation.of(
+            "a member that reserves room raises the alarm at the quota",
+            Property.RESERVED_WRITES_FIT,
+            "sampo.service.request.Quota",
+            "(used.getAsLong() - bounds.bytes) / queues",
+            "used.getAsLong() / bounds.bytes"),
+        Mutation.of(
             "a full leader drops forwarded proposals",
             Property.NO_FORWARD_DROPPED,
             PROPOSALS,

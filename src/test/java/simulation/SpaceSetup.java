@@ -31,7 +31,9 @@ record SpaceSetup(
   enum Flags {
     /// All members have `--protect-quota`.
     PROTECTED,
-    /// Some have it, in a store of Kubernetes.
+    /// They also reserve room for the modest writer.
+    RESERVED,
+    /// Some have `--protect-quota`, in a store of Kubernetes.
     MIXED,
     KUBERNETES,
     /// Only the retention allows a compaction.
@@ -53,6 +55,7 @@ record SpaceSetup(
     var flags =
         switch (Math.floorMod(seed, 6)) {
           case 0 -> Flags.MIXED;
+          case 1 -> Flags.RESERVED;
           case 2 -> Flags.KUBERNETES;
           case 4 -> Flags.RETENTION;
           default -> Flags.PROTECTED;
@@ -69,8 +72,16 @@ record SpaceSetup(
         random.nextBoolean() ? 1 : 3);
   }
 
+  boolean reserves() {
+    return flags == Flags.RESERVED;
+  }
+
+  boolean isProtected() {
+    return flags == Flags.PROTECTED || reserves();
+  }
+
   boolean protects(MemberId member) {
-    return flags == Flags.PROTECTED || (flags == Flags.MIXED && member.value() % 2 == 0);
+    return isProtected() || (flags == Flags.MIXED && member.value() % 2 == 0);
   }
 
   boolean isKubernetes() {

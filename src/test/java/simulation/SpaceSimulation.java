@@ -218,10 +218,13 @@ final class SpaceSimulation extends Simulation {
   }
 
   /// Several runaways begin when steady keys have filled most of the store, so that only their
-  /// parent shows their growth.
+  /// parent shows their growth. Where room is reserved, values grow instead, which no rule stops.
   private void fill(SpaceMember at) {
     var keys = at.store.view().current();
-    if (setup.runaways() > 1 && keys.bytes(Resource.QUOTA) < 0.86 * SpaceSetup.QUOTA) {
+    if (setup.reserves()) {
+      String key = FILLERS + "/" + ticks % 60;
+      writes.put(at, key, keys.contains(copyFromUtf8(key)) ? 2 * VALUE : 1);
+    } else if (setup.runaways() > 1 && keys.bytes(Resource.QUOTA) < 0.86 * SpaceSetup.QUOTA) {
       writes.put(at, FILLERS + "/" + keys.countBelow(copyFromUtf8(FILLERS + "/")), 2 * VALUE);
     } else {
       writes.put(at, FILLERS + ticks % setup.runaways() + "/" + ticks, VALUE);

@@ -24,6 +24,7 @@ final class SpaceSimulationTest {
             "writes that failed with PREFIX_FULL",
             "writes that failed with NO_SPACE",
             "forwarded proposals that a full leader has rejected",
+            "modest writes in the reserved room",
             "restarts after which the twin compacts",
             "compactions of old history",
             "compactions of old, archived history",

@@ -27,7 +27,8 @@ import sampo.util.threads.Failures;
 /// - A put that is rejected is never applied. Each value has a number of its own.
 /// - The modest writer never gets PREFIX_FULL. It has one key at a time, so it does not grow.
 /// - If all members protect the quota, it never gets NO_SPACE without an [Excuse].
-/// - Nor does any writer, where a twin has room ([#compareWith]).
+/// - If they reserve room for it, no [Excuse] counts.
+/// - No writer gets NO_SPACE without an [Excuse] where a twin has room ([#compareWith]).
 final class SpaceWrites {
 
   static final String MODEST = "/registry/leases/";
@@ -100,8 +101,13 @@ final class SpaceWrites {
   private void ended(SpaceMember at, String key, int own, @Nullable Throwable failure) {
     if (failure == null) {
       acknowledged.add(key);
-      if (key.startsWith(MODEST) && isProtected() && excuse() == null) {
+      if (key.startsWith(MODEST) && setup.isProtected() && excuse() == null) {
         cluster.tally().add("modest writes that had no excuse to fail");
+      }
+      if (key.startsWith(MODEST)
+          && hasReserve()
+          && at.store.view().current().bytes(Resource.QUOTA) >= 0.95 * SpaceSetup.QUOTA) {
+        cluster.tally().add("modest writes in the reserved room");
       }
     } else if (Failures.cause(failure) instanceof EtcdException failed) {
       var error = failed.error();
@@ -139,14 +145,17 @@ final class SpaceWrites {
     }
   }
 
-  private boolean isProtected() {
-    return setup.flags() == SpaceSetup.Flags.PROTECTED;
+  /// Nothing is reserved on a disk.
+  private boolean hasReserve() {
+    return setup.reserves() && !setup.hasSmallDisk();
   }
 
   private void checkModest(SpaceMember at, EtcdError error) {
     if (error == EtcdError.PREFIX_FULL) {
       cluster.fail(Property.ONLY_RUNAWAYS_LIMITED.violation(at + " rejects a key in " + MODEST));
-    } else if (error == EtcdError.NO_SPACE && isProtected()) {
+    } else if (error == EtcdError.NO_SPACE && hasReserve()) {
+      cluster.fail(Property.RESERVED_WRITES_FIT.violation(at + " has no room in " + MODEST));
+    } else if (error == EtcdError.NO_SPACE && setup.isProtected()) {
       var excuse = excuse();
       if (excuse == null) {
         var rule = setup.hasSmallDisk() ? Property.DISK_IS_A_LIMIT : Property.MODEST_WRITES_FIT;

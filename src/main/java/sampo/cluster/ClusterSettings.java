@@ -1,8 +1,10 @@
 package sampo.cluster;
 
+import com.google.protobuf.ByteString;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import java.net.InetAddress;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,23 +19,35 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
 import sampo.config.InvalidSettings;
+import sampo.config.ReservedPrefixes;
 import sampo.util.text.Verbatim;
 
 /// The section `sampo.cluster`, which `sampo-pekko.conf` documents.
 ///
 /// @param members the peer address of each name
 /// @param name that of this node; empty if its host tells
+/// @param reserved the prefixes of the keys that the Pekko cluster needs to stay up
 record ClusterSettings(
     NavigableMap<String, Address> members,
     String name,
     String dataDir,
     String peerSecretFile,
-    List<String> flags) {
+    List<String> flags,
+    List<ByteString> reserved) {
 
   private static final String SECTION = "sampo.cluster";
   private static final Set<String> KNOWN =
       Set.of("members", "name", "data-dir", "peer-secret-file", "flags");
+
+  private static final String STATE_PREFIX = "pekko.persistence.state.sampo.prefix";
+  private static final List<String> COORDINATION_PREFIXES =
+      List.of(
+          "pekko.coordination.lease.sampo.prefix",
+          "pekko.coordination.lease.sampo-resolver.prefix",
+          "pekko.discovery.sampo.prefix",
+          "sampo.pekko.clusters");
 
   private static final Pattern ADDRESS =
       Pattern.compile("([\\w.-]+|\\[[\\p{XDigit}:.]+]):(\\d{1,5})");
@@ -71,9 +85,40 @@ record ClusterSettings(
           section.getString("name").strip(),
           section.getString("data-dir"),
           section.getString("peer-secret-file"),
-          section.getStringList("flags"));
+          section.getStringList("flags"),
+          reserved(config));
     } catch (ConfigException wrong) {
       throw new InvalidSettings(SECTION + ": " + wrong.getMessage());
+    }
+  }
+
+  /// An empty prefix, or one around the durable states, would give the room to the application's
+  /// data.
+  private static List<ByteString> reserved(Config config) {
+    String state = prefix(config, STATE_PREFIX).orElse("");
+    var reserved = new ArrayList<ByteString>();
+    for (String path : COORDINATION_PREFIXES) {
+      var prefix = prefix(config, path);
+      if (prefix.filter(state::startsWith).isPresent()) {
+        LoggerFactory.getLogger(ClusterSettings.class)
+            .warn(
+                "{} is \"{}\", which the application's data have too, so a full store has no room"
+                    + " for its keys: give them a prefix of their own",
+                path,
+                prefix.get());
+      } else {
+        prefix.map(ByteString::copyFromUtf8).ifPresent(reserved::add);
+      }
+    }
+    return List.copyOf(reserved);
+  }
+
+  /// The component that needs a prefix reports a wrong one, if the application uses it.
+  private static Optional<String> prefix(Config config, String path) {
+    try {
+      return Optional.of(config.getString(path));
+    } catch (ConfigException noText) {
+      return Optional.empty();
     }
   }
 
@@ -202,6 +247,7 @@ record ClusterSettings(
     flags.put("initial-cluster-state", "auto");
     // An application has no operator of etcd who compacts its store.
     flags.put("protect-quota", "true");
+    flags.put("reserved-prefixes", ReservedPrefixes.format(reserved));
     // A request that waits while the application starts or collects garbage is no fault.
     flags.put("warning-apply-duration", "1s");
     flags.put("warning-unary-request-duration", "3s");

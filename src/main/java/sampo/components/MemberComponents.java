@@ -226,7 +226,11 @@ public record MemberComponents(
         member,
         config.quotaBounds(),
         () -> state.store().view().liveBytes(),
-        new Quota.IndexMemory(this::indexBytes, config.memory().indexLimit(), this::canApply),
+        new Quota.IndexMemory(
+            this::indexBytes,
+            config.memory().indexLimit(),
+            config.memory().indexCeiling(),
+            this::canApply),
         disk.guard()::admits,
         new Quota.Alarms(state.alarms()::raised, state.alarms()::foundByMembers),
         id -> leaderHistory.isConnected(new MemberId(id)),

@@ -22,6 +22,7 @@ import sampo.components.MemberComponents;
 import sampo.config.AutoCompaction;
 import sampo.config.HttpUrl;
 import sampo.config.PrefixQuotas;
+import sampo.config.ReservedPrefixes;
 import sampo.config.SampoVersion;
 import sampo.etcd.EtcdVersion;
 import sampo.etcd.etcdserverpb.Member;
@@ -217,6 +218,9 @@ public final class HealthChecks {
     }
     if (!service.space().prefixQuotas().isEmpty()) {
       shared.put("prefix-quota", PrefixQuotas.format(service.space().prefixQuotas()));
+    }
+    if (!service.space().reservedPrefixes().isEmpty()) {
+      shared.put("reserved-prefixes", ReservedPrefixes.format(service.space().reservedPrefixes()));
     }
     shared.put("auto-compaction", text(service.space().autoCompaction()));
     shared.put("max-request-bytes", Integer.toString(service.requests().maxBytes()));

@@ -323,6 +323,7 @@ public final class Frontend {
     InsightMetrics.register(parts, delays);
     var insight = new MemberInsight(parts, hub, delays, members(parts), space::prefixes);
     insight.addTo(parts.instruments().reports());
+    parts.instruments().checks().add(space::addTo);
     timeouts.with("the history of the load", insight::tick);
     return insight;
   }

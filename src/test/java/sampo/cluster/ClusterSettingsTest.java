@@ -3,14 +3,17 @@ package sampo.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import com.typesafe.config.ConfigFactory;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import sampo.config.InvalidSettings;
 import sampo.config.Settings;
 import sampo.config.flags.Flags;
@@ -90,6 +93,53 @@ final class ClusterSettingsTest {
     assertThat(
             member("flags = [\"--protect-quota=false\"]", "m1").service().space().protectsQuota())
         .isFalse();
+  }
+
+  private static List<String> reserved(Settings settings) {
+    return settings.service().space().reservedPrefixes().stream()
+        .map(ByteString::toStringUtf8)
+        .toList();
+  }
+
+  private static List<String> reservedWith(String path, Object prefix) {
+    var config =
+        ConfigFactory.parseMap(Map.of(path, prefix))
+            .withFallback(ConfigFactory.parseString(THREE).atPath("sampo.cluster"))
+            .withFallback(ConfigFactory.defaultReference());
+    return reserved(
+        Flags.parse(ClusterSettings.of(config).flagsOf("m1", "shop").toArray(String[]::new)));
+  }
+
+  @Test
+  void aMemberReservesRoomForPekkosCoordinationUnlessAFlagSaysOtherwise() {
+    assertThat(reserved(member("", "m1")))
+        .containsExactly("pekko/clusters/", "pekko/leases/", "pekko/services/");
+    assertThat(reserved(member("flags = [\"--reserved-prefixes=a/\"]", "m1")))
+        .containsExactly("a/");
+    assertThat(reserved(member("flags = [\"--reserved-prefixes=\"]", "m1"))).isEmpty();
+    assertThat(reserved(member("flags = [\"--protect-quota=false\"]", "m1"))).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"own/", "a,b/", " ", "a=1/", "*", "\"a\"", "${a}", "100%", "a+b", "a\nb", "--ä;"})
+  void anyPrefixOfTheApplicationIsReservedAsItIs(String prefix) {
+    for (String path :
+        List.of(
+            "pekko.coordination.lease.sampo.prefix",
+            "pekko.coordination.lease.sampo-resolver.prefix",
+            "pekko.discovery.sampo.prefix",
+            "sampo.pekko.clusters")) {
+      assertThat(reservedWith(path, prefix)).contains(prefix, "pekko/leases/").hasSizeLessThan(5);
+    }
+  }
+
+  @Test
+  void aPrefixThatHasTheApplicationsDataOrIsNoTextIsNotReserved() {
+    for (Object prefix : List.of("", "pekko/", "pekko/state/", List.of("a"))) {
+      assertThat(reservedWith("pekko.discovery.sampo.prefix", prefix))
+          .containsExactly("pekko/clusters/", "pekko/leases/");
+    }
   }
 
   @Test

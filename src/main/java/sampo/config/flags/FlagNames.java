@@ -144,7 +144,7 @@ public final class FlagNames implements IParameterPreprocessor {
   }
 
   private static Flag later(Flag earlier, Flag later) {
-    return later.name().equals(GATES) || later.name().equals("prefix-quota")
+    return Set.of(GATES, "prefix-quota", "reserved-prefixes").contains(later.name())
         ? new Flag(later.name(), earlier.value() + "," + later.value())
         : later;
   }

@@ -225,6 +225,9 @@ final class IdleFlags {
 
   private void checkQuotas() {
     var space = settings.service().space();
+    if (!space.protectsQuota()) {
+      report("without --protect-quota", "reserved-prefixes");
+    }
     var found = new TreeSet<String>();
     space
         .prefixQuotas()

@@ -90,6 +90,15 @@ final class ServiceFlags {
   private String prefixQuotas = "";
 
   @Option(
+      names = "--reserved-prefixes",
+      paramLabel = "PREFIX,...",
+      defaultValue = "",
+      description =
+          "Prefixes whose small keys, and leases, still fit into a full store. Needs"
+              + " --protect-quota.")
+  private String reservedPrefixes = "";
+
+  @Option(
       names = "--auto-compaction-mode",
       paramLabel = "periodic|revision",
       defaultValue = "periodic",
@@ -243,7 +252,8 @@ final class ServiceFlags {
             quota,
             AutoCompaction.parse(compactionMode, compactionRetention),
             protectsQuota,
-            prefixQuotas),
+            prefixQuotas,
+            reservedPrefixes),
         new WatchSettings(progressNotifyInterval, slowApply, slowUnary),
         integrity.settings(),
         new MembershipSettings(

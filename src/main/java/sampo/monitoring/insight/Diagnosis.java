@@ -231,6 +231,16 @@ public final class Diagnosis {
     }
   }
 
+  /// Only the room of `--reserved-prefixes` is left.
+  public void storeFull() {
+    add(
+        "store-full",
+        critical,
+        "Current keys fill the store: writes that add data are rejected, except for leases and the"
+            + " keys of --reserved-prefixes. Delete keys, or raise --quota-backend-bytes (the heap,"
+            + " if the index is full); writes then resume automatically.");
+  }
+
   private void addWithRoom(String id, Finding.Severity severity, String text, Room room) {
     add(id, severity, text + room.sentences());
   }

@@ -53,8 +53,10 @@ public final class Quota implements RaftRequests.SpaceCheck {
   ///
   /// @param used the current bytes
   /// @param limit the most bytes
+  /// @param ceiling the bytes at which the heap is exhausted
   /// @param canApply whether the heap has room for the deletions of a request ([DeletionCost])
-  public record IndexMemory(LongSupplier used, long limit, Predicate<ProposalOrBuilder> canApply) {
+  public record IndexMemory(
+      LongSupplier used, long limit, long ceiling, Predicate<ProposalOrBuilder> canApply) {
 
     /// The part of the limit below which an alarm is removed.
     private static final double LOW_WATER = 0.9;
@@ -77,6 +79,12 @@ public final class Quota implements RaftRequests.SpaceCheck {
   /// The low-water mark of a store whose members compact automatically. It needs little room for
   /// history, and its keys may take more than the usual mark.
   public static final double MANAGED_LOW_WATER = 0.98;
+
+  /// The queues of so many members can be in flight when a store becomes full.
+  private static final int QUEUES = 8;
+
+  /// The part of the heap beyond its limit that the index can take while clients are still served.
+  private static final double SPARE_HEAP = 0.25;
 
   private static final Logger LOGGER = LoggerFactory.getLogger("sampo.quota");
 
@@ -174,21 +182,37 @@ public final class Quota implements RaftRequests.SpaceCheck {
   /// room again. Does nothing while no leader is known. Must be called regularly.
   ///
   /// @param isManaged whether the members compact when history fills the store
-  public synchronized void tick(RaftRequests raftRequests, boolean isManaged) {
-    warnOfFullIndex();
-    if (!member.hasLeader() || (inFlight != null && !inFlight.isDone())) {
-      return;
-    }
-    long now = clock.getAsLong();
+  public void tick(RaftRequests raftRequests, boolean isManaged) {
     boolean hasRoom =
         isManaged
             ? (bounds.bytes <= 0 || used.getAsLong() < bounds.bytes * managedLowWater())
                 && index.used.getAsLong() < index.limit * MANAGED_LOW_WATER
             : used.getAsLong() < bounds.lowWater && index.isLow();
+    keepAlarm(raftRequests, index.isFull() || (member.isLeader() && !hasRoomFor(0)), hasRoom);
+  }
+
+  /// As [#tick], where room is reserved. The alarm would also stop the reserved writes, so it is
+  /// only the last resort against a member that admits too much, such as one with a larger heap.
+  public void tickWithReserve(RaftRequests raftRequests) {
+    double queues = (double) QUEUES * member.limits().maxQueuedBytes();
+    double spare = Math.max(1, SPARE_HEAP * (index.ceiling - index.limit));
+    double excess =
+        Math.max(
+            bounds.bytes <= 0 ? 0 : (used.getAsLong() - bounds.bytes) / queues,
+            (index.used.getAsLong() - index.limit) / spare);
+    keepAlarm(raftRequests, excess >= 1, excess < 0.5);
+  }
+
+  private synchronized void keepAlarm(RaftRequests raftRequests, boolean isFull, boolean hasRoom) {
+    warnOfFullIndex();
+    if (!member.hasLeader() || (inFlight != null && !inFlight.isDone())) {
+      return;
+    }
+    long now = clock.getAsLong();
     if (!hasRoom) {
       lastFull = now;
     }
-    if (index.isFull() || (member.isLeader() && !hasRoomFor(0))) {
+    if (isFull) {
       var _ = raise(raftRequests);
     } else if (hasRoom && now - lastFull >= bounds.alarmHold.toNanos()) {
       alarms.found().get().stream()

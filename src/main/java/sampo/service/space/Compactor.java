@@ -118,6 +118,7 @@ public final class Compactor {
   private final MemberContext member;
   private final Quota quota;
   private final Space space;
+  private final ReservedRoom reserved;
   private final boolean protects;
   private final Sources sources;
   private final LongSupplier wanted;
@@ -156,6 +157,7 @@ public final class Compactor {
     this.member = member;
     this.quota = quota;
     this.space = space;
+    this.reserved = new ReservedRoom(space, settings.reservedPrefixes());
     this.protects = settings.protectsQuota();
     this.sources = sources;
     this.wanted = wanted;
@@ -316,11 +318,12 @@ public final class Compactor {
   private List<Use> uses(View view, long write) {
     double margin = protects ? MARGIN : UNPROTECTED_MARGIN;
     boolean isAlarmed = quota.isAlarmed();
-    Fill store = space.fill(view, Resource.QUOTA);
+    Fill store = reserved.forCompaction(view, Resource.QUOTA);
     double cost = space.fraction(Resource.QUOTA, write);
     double level = store.canMakeRoomFor(cost) ? 1 - cost : 1;
     store = isAlarmed ? store.of(Math.min(level, quota.managedLowWater())) : store.with(cost);
-    Fill index = space.fill(view, Resource.INDEX).of(isAlarmed ? Quota.MANAGED_LOW_WATER : 1);
+    Fill index =
+        reserved.forCompaction(view, Resource.INDEX).of(isAlarmed ? Quota.MANAGED_LOW_WATER : 1);
     double files = view.liveBytes() + sources.disk.unreturned();
     double size = Math.max(1, files + sources.disk.room());
     var disk = new Fill(files / size, view.current().bytes(Resource.QUOTA) / size);

@@ -27,8 +27,8 @@ import sampo.state.mvcc.read.Resource;
 import sampo.util.time.Time;
 
 /// The prefixes that get no new keys: those at their `--prefix-quota`, and those of [Runaways] that
-/// have grown ([GrownPrefixes]). History does not count, so a deletion makes room at once.
-/// Thread-safe.
+/// have grown ([GrownPrefixes]). History does not count, so a deletion makes room at once. The keys
+/// of the [ReservedRoom] are limited only by a quota inside their own prefix. Thread-safe.
 final class PrefixLimits {
 
   /// The level from which keys are sampled, so that there is a sample from before the reserve.
@@ -49,6 +49,7 @@ final class PrefixLimits {
   private static final Logger LOGGER = LoggerFactory.getLogger("sampo.quota");
 
   private final Space space;
+  private final ReservedRoom reserved;
   private final Time time;
   private final Map<ByteString, Long> quotas;
   private final List<Reserve> reserves;
@@ -72,8 +73,10 @@ final class PrefixLimits {
     }
   }
 
-  PrefixLimits(Space space, boolean findsRunaways, Map<ByteString, Long> quotas, Time time) {
-    this.space = space;
+  PrefixLimits(
+      ReservedRoom reserved, boolean findsRunaways, Map<ByteString, Long> quotas, Time time) {
+    this.space = reserved.space();
+    this.reserved = reserved;
     this.time = time;
     this.quotas = quotas;
     this.reserves =
@@ -192,7 +195,7 @@ final class PrefixLimits {
     for (var reserve : reserves) {
       for (var grown : reserve.found.values()) {
         if (grown.rejects(key, reserve.sizes(view))) {
-          return true;
+          return !reserved.covers(key);
         }
       }
     }
@@ -229,7 +232,9 @@ final class PrefixLimits {
       return runaway;
     }
     for (var quota : quotas.entrySet()) {
-      long added = new NewKeys(quota.getKey(), _ -> true, view).of(request);
+      Predicate<ByteString> counts =
+          key -> !reserved.covers(key) || reserved.covers(quota.getKey());
+      long added = new NewKeys(quota.getKey(), counts, view).of(request);
       if (added > 0 && view.current().bytesBelow(quota.getKey()) + added > quota.getValue()) {
         return quota.getKey();
       }

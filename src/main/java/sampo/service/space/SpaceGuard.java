@@ -5,9 +5,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import sampo.config.SpaceSettings;
 import sampo.etcd.EtcdError;
 import sampo.fairness.Flow;
+import sampo.monitoring.insight.Diagnosis;
 import sampo.monitoring.insight.LimitedPrefix;
 import sampo.raft.proposal.SpaceCost;
 import sampo.raft.proposal.wire.ProposalOrBuilder;
@@ -27,13 +30,19 @@ import sampo.state.mvcc.View;
 /// 4. If that takes too long, or current keys fill the store, the [Quota] raises the alarm.
 ///
 /// Without the flag, steps 3 and 4 apply while the store has history beyond a periodic retention.
+///
+/// With `--reserved-prefixes`, the [ReservedRoom] decides before step 3, and step 4 rejects a write
+/// without the alarm: while that is on, no member applies any write that adds data.
 public final class SpaceGuard implements RaftRequests.SpaceCheck {
+
+  private static final Logger LOGGER = LoggerFactory.getLogger("sampo.quota");
 
   private final MemberContext member;
   private final Quota quota;
   private final Compactor.Disk disk;
   private final boolean protects;
   private final boolean checksPrefixes;
+  private final ReservedRoom reserved;
   private final PrefixLimits prefixes;
   private final Compactor compactor;
   private final List<Waiter> waiters = new ArrayList<>();
@@ -44,6 +53,9 @@ public final class SpaceGuard implements RaftRequests.SpaceCheck {
 
   private long rejectedNanos;
   private volatile long lastRoomNanos;
+
+  /// Whether the log says that only the reserved room is left.
+  private boolean isLoggedAsFull;
 
   private record Waiter(long cost, long sinceNanos, CompletableFuture<Boolean> turn) {}
 
@@ -58,7 +70,8 @@ public final class SpaceGuard implements RaftRequests.SpaceCheck {
     this.disk = sources.disk();
     this.protects = settings.protectsQuota();
     this.checksPrefixes = protects || !settings.prefixQuotas().isEmpty();
-    this.prefixes = new PrefixLimits(space, protects, settings.prefixQuotas(), member.time());
+    this.reserved = new ReservedRoom(space, settings.reservedPrefixes());
+    this.prefixes = new PrefixLimits(reserved, protects, settings.prefixQuotas(), member.time());
     this.compactor = new Compactor(member, quota, space, settings, sources, this::wanted);
     this.lastRoomNanos = member.time().nanoTime();
   }
@@ -120,7 +133,11 @@ public final class SpaceGuard implements RaftRequests.SpaceCheck {
 
   private @Nullable CompletableFuture<Optional<EtcdError>> checkRoom(Write write) {
     long cost = SpaceCost.of(write.request);
-    if (cost == 0 || quota.fits(cost)) {
+    boolean isReserved = cost > 0 && reserved.admits(write.request, cost, view());
+    if (cost > 0 && !isReserved && reserved.isFilledTo(ReservedRoom.OPEN, view())) {
+      return rejected(EtcdError.NO_SPACE);
+    }
+    if (cost == 0 || isReserved || fits(cost)) {
       // Not [Quota#check]: it would raise the alarm if the store has grown since.
       var rejected = quota.checkMachine(write.request, cost);
       if (rejected == null || cost == 0) {
@@ -134,9 +151,18 @@ public final class SpaceGuard implements RaftRequests.SpaceCheck {
     }
     noteRejected(write.request);
     // The rest of the reserve still serves smaller writes, which the alarm would stop.
-    return prefixes.runaways(view()).isEmpty()
+    return !reserved.isOn() && prefixes.runaways(view()).isEmpty()
         ? quota.check(write.requests, write.request, write.flow)
         : rejected(EtcdError.NO_SPACE);
+  }
+
+  /// No compaction removes the tombstones of the newest revision. If writes in flight have taken
+  /// the store beyond its limit, these alone can fill it, and only another revision frees them.
+  private boolean fits(long cost) {
+    return quota.fits(cost)
+        || (reserved.isOn()
+            && view().compactRevision() >= view().revision()
+            && compactor.canMakeRoomFor(cost));
   }
 
   private static CompletableFuture<Optional<EtcdError>> rejected(EtcdError error) {
@@ -168,9 +194,33 @@ public final class SpaceGuard implements RaftRequests.SpaceCheck {
     release();
     compactor.tick(requests, this::release);
     boolean hasRoom = quota.fits(0);
-    // Writes in flight can take the store above its limit until the compaction is done.
-    if (quota.isAlarmed() || (hasRoom ? !protects : !mayWait(0, lastRoomNanos))) {
+    if (reserved.isOn()) {
+      logFullStore();
+      quota.tickWithReserve(requests);
+    } else if (quota.isAlarmed() || (hasRoom ? !protects : !mayWait(0, lastRoomNanos))) {
+      // Writes in flight can take the store above its limit until the compaction is done.
       quota.tick(requests, protects || (quota.isAlarmed() && compactor.mandate() != Mandate.NONE));
+    }
+  }
+
+  /// The two levels differ, so that leases that come and go do not fill the log.
+  private void logFullStore() {
+    double level = ReservedRoom.OPEN - (isLoggedAsFull ? Fill.LEAST_GAIN : 0);
+    boolean isFull = reserved.isFilledTo(level, view());
+    if (isFull && !isLoggedAsFull) {
+      LOGGER.warn(
+          "current keys fill the store or its index: writes that add data are rejected, except for"
+              + " leases and the keys of --reserved-prefixes. Delete keys, or run sampo doctor");
+    } else if (!isFull && isLoggedAsFull) {
+      LOGGER.info("the store has room for all writes again");
+    }
+    isLoggedAsFull = isFull;
+  }
+
+  /// Adds a finding if only the reserved room is left.
+  public void addTo(Diagnosis found) {
+    if (reserved.isFilledTo(ReservedRoom.OPEN, view())) {
+      found.storeFull();
     }
   }
 
@@ -189,7 +239,7 @@ public final class SpaceGuard implements RaftRequests.SpaceCheck {
   }
 
   private boolean isDue(Waiter one, long diskRoom) {
-    return (one.cost <= diskRoom && quota.fits(one.cost)) || !mayWait(one.cost, one.sinceNanos);
+    return (one.cost <= diskRoom && fits(one.cost)) || !mayWait(one.cost, one.sinceNanos);
   }
 
   private View view() {

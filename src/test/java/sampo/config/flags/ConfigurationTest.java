@@ -283,6 +283,12 @@ final class ConfigurationTest {
   }
 
   @Test
+  void theReservedPrefixesOfRepeatedFlagsAllCount() {
+    var flags = parse("--protect-quota", "--reserved-prefixes=/a/", "--reserved-prefixes=/b/");
+    assertThat(flags.settings().service().space().reservedPrefixes()).hasSize(2);
+  }
+
+  @Test
   void tokensAreSimpleOrJwt() {
     var token = "--auth-token=jwt,pub-key=a.pem,priv-key=b.pem,sign-method=RS256,ttl=10m";
     assertThat(parse(token).settings().security().auth().token())

@@ -66,6 +66,7 @@ final class NotesTest {
           --log-outputs=STDERR => is taken for the name of a file
           --log-outputs=file:///var/log/a => is taken for the name of a file
           --prefix-quota=/a/=3GiB => above --quota-backend-bytes
+          --reserved-prefixes=/a/ => no effect without --protect-quota
           --leader-priority=m*=2 => counts only at a member with exactly this name
           --initial-cluster=default=http://localhost:2380,b=http://b:1 --leader-priority=c=2 => "c"
           """)

@@ -41,15 +41,19 @@ final class QuotaTest {
   @AutoClose private final JvmMember member = JvmMember.start();
   private volatile long diskRoom = Long.MAX_VALUE;
   private volatile long indexFactor = 1;
+  private volatile long moreBytes;
   private volatile boolean hearsOthers;
   private long now;
   private final Quota quota =
       new Quota(
           member.context(),
           new Quota.Bounds(QUOTA, QUOTA * 9 / 10, HOLD),
-          () -> member.store().view().liveBytes(),
+          () -> member.store().view().liveBytes() + moreBytes,
           new Quota.IndexMemory(
-              () -> member.store().view().indexBytes() * indexFactor, MAX_INDEX_BYTES, _ -> true),
+              () -> member.store().view().indexBytes() * indexFactor,
+              MAX_INDEX_BYTES,
+              2 * MAX_INDEX_BYTES,
+              _ -> true),
           bytes -> bytes <= diskRoom,
           new Quota.Alarms(member.alarms()::raised, member.alarms()::foundByMembers),
           _ -> hearsOthers,
@@ -98,6 +102,20 @@ final class QuotaTest {
     assertThat(written).isBetween(QUOTA / 1400, QUOTA / 1000);
     assertThatThrownBy(() -> kv.put(put(0)).join()).hasMessageContaining("space exceeded");
     assertThat(member.store().view().liveBytes()).isLessThan(QUOTA);
+  }
+
+  /// A member that lags admits writes for as long as it has not applied the earlier ones.
+  @Test
+  void withAReserveTheAlarmStopsOnlyAStoreThatExceedsItsQuotaByMoreThanAllQueues() {
+    long queue = member.context().limits().maxQueuedBytes();
+    for (int queues : new int[] {7, 9, 3}) {
+      moreBytes = QUOTA + queues * queue;
+      now += HOLD.toNanos();
+      quota.tickWithReserve(requests);
+      requests.confirm().join();
+
+      assertThat(quota.isAlarmed()).isEqualTo(queues == 9);
+    }
   }
 
   @Test

@@ -53,11 +53,21 @@ final class GuardedMember {
   private final Quota quota;
   private final Space space;
 
+  /// The memory that counts as that of leases.
+  long leaseMemory;
+
   GuardedMember(JvmMember member, boolean protects, String prefixQuotas, long indexLimit) {
     this(
         member,
+        SpaceSettings.of(QUOTA, new AutoCompaction.Off(), protects, prefixQuotas, ""),
+        indexLimit);
+  }
+
+  GuardedMember(JvmMember member, SpaceSettings settings, long indexLimit) {
+    this(
+        member,
         member.time(),
-        SpaceSettings.of(QUOTA, new AutoCompaction.Off(), protects, prefixQuotas),
+        settings,
         indexLimit,
         sources(member, Archive.NONE, Disk.UNLIMITED, AgesFile.NONE));
   }
@@ -67,7 +77,7 @@ final class GuardedMember {
     this(
         member,
         new ManualTime(),
-        SpaceSettings.of(QUOTA, retention, protects, ""),
+        SpaceSettings.of(QUOTA, retention, protects, "", ""),
         1L << 30,
         sources);
   }
@@ -82,13 +92,13 @@ final class GuardedMember {
     this.time = time;
     member.readInline();
     var context = withTime(member.context(), time);
-    space = new Space(QUOTA, indexLimit, () -> 0);
+    space = new Space(QUOTA, indexLimit, () -> leaseMemory);
     quota =
         new Quota(
             context,
             new Quota.Bounds(QUOTA, QUOTA * 9 / 10, Duration.ofSeconds(5)),
             () -> view().liveBytes(),
-            new Quota.IndexMemory(() -> view().indexBytes(), indexLimit, _ -> true),
+            new Quota.IndexMemory(() -> view().indexBytes(), indexLimit, 5 * indexLimit, _ -> true),
             cost -> cost <= sources.disk().room(),
             new Quota.Alarms(member.alarms()::raised, member.alarms()::foundByMembers),
             _ -> true,

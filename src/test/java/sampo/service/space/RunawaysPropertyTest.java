@@ -43,7 +43,8 @@ final class RunawaysPropertyTest {
 
   private final Store store = Store.open(new MemoryBackend(), StoreLimits.defaults());
   private final Space space = new Space(QUOTA, 1L << 40, () -> 0);
-  private final PrefixLimits limits = new PrefixLimits(space, true, Map.of(), new ManualTime());
+  private final PrefixLimits limits =
+      new PrefixLimits(new ReservedRoom(space, List.of()), true, Map.of(), new ManualTime());
 
   /// Prefixes whose size stays, although their keys are replaced.
   private final List<String> steady = new ArrayList<>(STEADY);

@@ -21,6 +21,13 @@ public final class CurrentKeys {
     return history != null && history.live();
   }
 
+  /// The bytes of the row of a key; 0 if it does not exist.
+  public long bytesOf(ByteString key) {
+    var history = index.get(key.toByteArray());
+    var current = history == null ? null : history.newest();
+    return current == null ? 0 : current.bytes();
+  }
+
   public long bytes(Resource resource) {
     return switch (resource) {
       case QUOTA -> index.currentBytes(null, null);
