@@ -75,6 +75,7 @@ final class ImportRulesTest {
 
           pekko.ask pekko.state
           pekko
+          pekko.node
 
           tools.bench tools.copy tools.init tools.probe tools.proxy
           tools.client

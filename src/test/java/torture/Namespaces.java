@@ -231,6 +231,17 @@ public final class Namespaces implements Network {
     }
   }
 
+  /// Drops the packets to these TCP ports of all members, also their own. Needs [Ability#LOSE].
+  public void block(List<Integer> ports) {
+    for (int i = 0; i < members; i++) {
+      runIn(i, "nft add table inet blocked");
+      runIn(i, "nft add chain inet blocked in { type filter hook input priority 0 ; }");
+      for (int port : ports) {
+        runIn(i, "nft add rule inet blocked in tcp dport %d drop".formatted(port));
+      }
+    }
+  }
+
   @Override
   public void slow(Link link, boolean clientsToo) {
     var all = new ArrayList<>(List.of(OWN_HOST));

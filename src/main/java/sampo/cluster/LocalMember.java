@@ -1,13 +1,16 @@
 package sampo.cluster;
 
+import com.google.protobuf.ByteString;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sampo.SampoNode;
 import sampo.config.InvalidSettings;
 import sampo.config.Settings;
+import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.util.threads.Threads;
 
 /// The member that a node of an application runs. It starts in the background, because it may wait
@@ -17,6 +20,9 @@ import sampo.util.threads.Threads;
 public final class LocalMember {
 
   private static final Logger LOGGER = LoggerFactory.getLogger("sampo.node");
+
+  private static final RangeRequest HEALTH =
+      RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("health")).build();
 
   private final Settings settings;
   private final CompletableFuture<SampoNode> started = new CompletableFuture<>();
@@ -76,6 +82,16 @@ public final class LocalMember {
                     started.isCancelled()
                         ? CompletableFuture.completedStage(null)
                         : CompletableFuture.failedStage(failure)));
+  }
+
+  /// Whether the member responds to a linearizable read now.
+  CompletionStage<Boolean> serves() {
+    if (started.state() != Future.State.SUCCESS) {
+      return CompletableFuture.completedStage(false);
+    }
+    return started
+        .thenCompose(node -> node.kv().range(HEALTH))
+        .handle((_, failure) -> failure == null);
   }
 
   /// A callback may wait for the end of the actor system, which waits for the threads of the

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.CoordinatedShutdown;
@@ -18,6 +19,7 @@ import sampo.config.HostAddresses;
 import sampo.config.InvalidSettings;
 import sampo.config.flags.Flags;
 import sampo.pekko.ClientSystem;
+import sampo.pekko.node.NodeHealth;
 
 /// The Pekko extension that runs this node's member of `sampo.cluster.members`, as long as the
 /// application's actor system. On a node that is not named there, it starts nothing.
@@ -53,6 +55,7 @@ public final class SampoCluster implements Extension {
   private SampoCluster(ExtendedActorSystem application) {
     var config = application.settings().config();
     var cluster = ClusterSettings.of(config);
+    warnOfShortMargin(config);
     var host = application.provider().getDefaultAddress().getHost();
     var name = cluster.ownMember(host, HostAddresses::of);
     if (name.isEmpty()) {
@@ -71,6 +74,24 @@ public final class SampoCluster implements Extension {
     CoordinatedShutdown.get(application);
     this.member = LocalMember.start(settings);
     client.afterRelease(member::stop);
+    NodeHealth.get(application).requires(member::serves);
+  }
+
+  /// Such a margin is safe only beside leases, which `sampo-cluster.conf` of 0.6.0 turned on.
+  private static void warnOfShortMargin(Config application) {
+    var cluster = application.getConfig("pekko.cluster");
+    boolean isShort =
+        !cluster.getString("down-removal-margin").equalsIgnoreCase("off")
+            && cluster.getDuration("down-removal-margin").isPositive()
+            && cluster.getDuration("down-removal-margin").toSeconds() < 1;
+    if (isShort
+        && Stream.of("singleton.use-lease", "sharding.use-lease")
+            .anyMatch(lease -> cluster.hasPath(lease) && cluster.getString(lease).isEmpty())) {
+      LOGGER.warn(
+          "pekko.cluster.down-removal-margin is below a second, and singletons or shards have no"
+              + " lease: after a partition they can run on both sides for a while. Remove that"
+              + " setting, or set use-lease (docs/guides/pekko.md)");
+    }
   }
 
   /// All members of a JVM have the settings of its default configuration.

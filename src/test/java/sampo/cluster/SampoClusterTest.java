@@ -48,7 +48,8 @@ import sampo.etcd.etcdserverpb.MemberRemoveRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.fixture.LongTimeouts;
 import sampo.fixture.Nodes;
-import sampo.pekko.SampoLease;
+import sampo.pekko.ClientSystem;
+import sampo.pekko.SampoHealthCheck;
 import sampo.pekko.ask.SampoStore;
 import sampo.pekko.ask.Store;
 import sampo.remoting.PortProbe;
@@ -111,22 +112,6 @@ final class SampoClusterTest {
             .setKey(ByteString.copyFromUtf8(first))
             .setRangeEnd(ByteString.copyFrom(new byte[1]));
     return done(member.kv().range(range.build())).getCount();
-  }
-
-  /// Otherwise the side with the quorum is refused the lease after a partition, and downs itself.
-  @Test
-  void theResolverLeaseOfANodeThatIsCutOffIsFreeBeforeTheNextDecision() {
-    var node = node("m1", "");
-    done(member(node).whenReady());
-    var resolver = node.settings().config().getConfig("pekko.cluster.split-brain-resolver");
-    var path = resolver.getString("lease-majority.lease-implementation");
-
-    var lease = LeaseProvider.get(node).getLease("shop-pekko-sbr", path, "one");
-
-    assertThat(lease.getSettings().timeoutSettings().getHeartbeatTimeout())
-        .isLessThanOrEqualTo(resolver.getDuration("stable-after").dividedBy(2));
-    assertThat(lease.getSettings().leaseConfig().getString("lease-class"))
-        .isEqualTo(SampoLease.class.getName());
   }
 
   /// The only member is that of the node, so it can have released nothing after its stop.
@@ -193,6 +178,23 @@ final class SampoClusterTest {
       assertThatThrownBy(() -> done(member(node).whenReady()))
           .hasCauseInstanceOf(InvalidSettings.class);
       assertThat(node.getWhenTerminated().toCompletableFuture()).isNotDone();
+    }
+  }
+
+  /// Otherwise a rolling restart would go on to the next member.
+  @Test
+  void aNodeIsReadyOnlyWhileItsOwnMemberServes() throws Exception {
+    try (var others = new Nodes()) {
+      others.startCluster(1);
+      var node = node("m1", "sampo.client.endpoints = [\"%s\"]".formatted(others.clientUrl(0)));
+      var check = new SampoHealthCheck(node.classicSystem());
+      var member = done(member(node).whenReady());
+      await().until(() -> done(check.get()));
+
+      member.close();
+
+      assertThat(done(check.get())).isFalse();
+      assertThat(done(ClientSystem.get(node).client().get("a")).getCount()).isZero();
     }
   }
 

@@ -12,16 +12,21 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.coordination.lease.LeaseException;
 import org.apache.pekko.coordination.lease.LeaseSettings;
+import org.apache.pekko.coordination.lease.LeaseTimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import sampo.client.ClientSettings;
 import sampo.client.ClientTime;
 import sampo.client.SampoClient;
@@ -51,7 +56,7 @@ abstract class LeaseRules {
 
   @BeforeEach
   void connect(TestInfo test) {
-    name = test.getTestMethod().orElseThrow().getName();
+    name = test.getTestMethod().orElseThrow().getName() + test.getDisplayName().hashCode();
     client =
         SampoClient.create(
             application, settings(ClientSettings.of(application.settings().config())));
@@ -116,6 +121,108 @@ abstract class LeaseRules {
     await().untilAsserted(() -> assertThat(losses).containsExactly(Optional.empty()));
     assertThat(get(lease("two").acquire())).isTrue();
     assertThat(losses).hasSize(1);
+  }
+
+  /// `LeaseProvider` gives an actor and its successors the same object.
+  @Test
+  void eachCallerOfAnOwnerIsToldOfTheLossOnce() {
+    var told = new CopyOnWriteArrayList<String>();
+    Consumer<Optional<Throwable>> twice = _ -> told.add("twice");
+    var lease = lease("one");
+    get(lease.acquire(_ -> told.add("released")));
+    get(lease.release());
+    var first = lease.acquire(_ -> told.add("first"));
+    var beside = lease.acquire(_ -> told.add("beside"));
+    assertThat(List.of(first, beside)).map(this::get).containsOnly(true);
+    get(lease.acquire(twice));
+    get(lease.acquire(twice));
+    get(lease.acquire(_ -> Integer.parseInt("a callback that fails")));
+    get(lease.acquire(_ -> told.add("latest")));
+    get(lease.acquire());
+
+    get(client.delete("pekko/leases/" + name));
+
+    await().until(() -> told.size() >= 4);
+    assertThat(told).containsExactlyInAnyOrder("first", "beside", "twice", "latest");
+  }
+
+  @Test
+  void ofVeryManyCallbacksTheFirstAndTheLatestAreKept() {
+    var told = new CopyOnWriteArrayList<Integer>();
+    var lease = lease("one");
+    IntStream.range(0, 3000).forEach(call -> get(lease.acquire(_ -> told.add(call))));
+
+    get(client.delete("pekko/leases/" + name));
+
+    await().until(() -> told.size() >= 1000);
+    assertThat(told).hasSize(1000).contains(0, 2001, 2999);
+  }
+
+  /// Times an attempt out while the response to its write is held back.
+  ///
+  /// @return lets that response arrive
+  private CompletableFuture<Void> timeOutAfterTheWrite(SampoLease lease, AtomicInteger writes) {
+    var written = new CompletableFuture<Void>();
+    var arrives = new CompletableFuture<Void>();
+    client.observe(
+        operation ->
+            _ -> {
+              if (operation.equals("TXN") && writes.incrementAndGet() == 1) {
+                written.complete(null);
+                arrives.join();
+              }
+            });
+    var late = lease.acquire(noteLoss());
+    get(written);
+    time.jump(Duration.ofSeconds(61));
+    assertThatThrownBy(() -> get(late)).hasCauseInstanceOf(LeaseTimeoutException.class);
+    assertThat(lease.checkLease()).isFalse();
+    return arrives;
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aLeaseThatIsAcquiredTooLateServesTheRetry(boolean retriesBeforeTheResponse) {
+    var lease = lease("one");
+    var writes = new AtomicInteger();
+    var arrives = timeOutAfterTheWrite(lease, writes);
+    var retryIsTold = new CompletableFuture<Void>();
+    if (!retriesBeforeTheResponse) {
+      arrives.complete(null);
+      assertThat(get(lease("two").acquire())).isFalse();
+    }
+
+    var retry = lease.acquire(_ -> retryIsTold.complete(null));
+    arrives.complete(null);
+
+    assertThat(get(retry)).isTrue();
+    time.jump(Duration.ofMinutes(2));
+    assertThat(get(client.get("pekko/leases/" + name)).getKvs(0).getVersion()).isOne();
+    assertThat(lease.checkLease()).isTrue();
+    assertThat(writes).hasValue(1);
+    get(client.delete("pekko/leases/" + name));
+    // The jump has timed the watch out, which then waits before it asks again.
+    await()
+        .until(
+            () -> {
+              time.jump(Duration.ofSeconds(10));
+              return retryIsTold.isDone();
+            });
+    assertThat(losses).isEmpty();
+  }
+
+  @Test
+  void aLeaseThatIsAcquiredTooLateIsGivenBackWithoutARetry() {
+    var lease = lease("one");
+    timeOutAfterTheWrite(lease, new AtomicInteger()).complete(null);
+
+    await()
+        .until(
+            () -> {
+              assertThat(lease.checkLease()).isFalse();
+              time.jump(Duration.ofSeconds(10));
+              return get(client.get("pekko/leases/" + name)).getKvsCount() == 0;
+            });
   }
 
   @Test

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.PoisonPill;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -59,6 +60,8 @@ final class SingletonLeaseTest {
   /// A singleton that was asked to stop, and goes on until it gets [#END].
   private final CompletableFuture<ActorRef<String>> stopping = new CompletableFuture<>();
 
+  private final Map<String, Object> settings = new HashMap<>(Application.LONG_TIMEOUTS);
+
   private volatile boolean stopsSlowly;
 
   @AfterEach
@@ -72,7 +75,6 @@ final class SingletonLeaseTest {
 
   /// @param retry the pause after a refusal of the lease
   private ActorSystem<Void> node(String retry, String operationTimeout) {
-    var settings = new HashMap<String, Object>(Application.LONG_TIMEOUTS);
     settings.put("pekko.cluster.singleton.lease-retry-interval", retry);
     settings.put("pekko.coordination.lease.sampo.heartbeat-timeout", "1 h");
     settings.put("pekko.coordination.lease.sampo.lease-operation-timeout", operationTimeout);
@@ -92,10 +94,9 @@ final class SingletonLeaseTest {
       var _ = ClusterSingleton.get(node).init(billing);
     } else {
       var classic = (ExtendedActorSystem) node.classicSystem();
-      var settings = ClusterSingletonManagerSettings.create(classic).withSingletonName("bill%20s");
+      var named = ClusterSingletonManagerSettings.create(classic).withSingletonName("bill%20s");
       var billing = Adapter.props(() -> singleton(node));
-      classic.systemActorOf(
-          ClusterSingletonManager.props(billing, STOP, settings), CLASSIC_MANAGER);
+      classic.systemActorOf(ClusterSingletonManager.props(billing, STOP, named), CLASSIC_MANAGER);
     }
   }
 
@@ -184,6 +185,43 @@ final class SingletonLeaseTest {
     assertStaysOn(east);
     stopping.join().tell(END);
     awaitOnlyOn(west);
+  }
+
+  /// Its proxies would never find the singleton that starts again.
+  @Test
+  void aNodeThatLosesTheLeaseOfItsSingletonIsNotReadyAndEnds() {
+    stopsSlowly = true;
+    var node = alone("typed");
+    awaitOnlyOn(node);
+    var check = new SampoHealthCheck(node.classicSystem());
+    assertThat(check.get().toCompletableFuture().join()).isTrue();
+
+    deleteLeases(node);
+
+    await().until(() -> stopping.isDone() && !check.get().toCompletableFuture().join());
+    stopping.join().tell(END);
+    stopsSlowly = false;
+    await().until(() -> node.getWhenTerminated().toCompletableFuture().isDone());
+  }
+
+  @Test
+  void aNodeThatShallNotLeaveStartsItsSingletonAgain() {
+    settings.put("pekko.coordination.lease.sampo.leave-after-lost-singleton", "off");
+    var node = alone("typed");
+    awaitOnlyOn(node);
+    var first = running.get(node.address());
+
+    deleteLeases(node);
+
+    await().until(() -> !running.getOrDefault(node.address(), first).equals(first));
+    assertThat(CoordinatedShutdown.get(node).getShutdownReason()).isEmpty();
+  }
+
+  private static void deleteLeases(ActorSystem<Void> node) {
+    var client = ClientSystem.get(node).client();
+    var lease = "shop-singleton-pekko://shop/system/singletonManagerbilling";
+    assertThat(client.delete("pekko/leases/" + lease).toCompletableFuture().join().getDeleted())
+        .isOne();
   }
 
   @Test

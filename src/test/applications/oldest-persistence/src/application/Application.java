@@ -19,7 +19,7 @@ import org.apache.pekko.persistence.typed.state.javadsl.DurableStateBehavior;
 import org.apache.pekko.stream.javadsl.Sink;
 import sampo.pekko.state.SampoStateStore;
 
-/// An entity with durable state, and each kind of call of the store.
+/// An entity with durable state, and each kind of call of the store; then [LeasedShards].
 ///
 /// The arguments are a name, the address of a member, and its URL for clients.
 public final class Application {
@@ -63,6 +63,7 @@ public final class Application {
     var system = ActorSystem.create(new Counter(), "shop", settings);
     try {
       use(system);
+      LeasedShards.run(settings);
       System.out.println("ok: " + arguments[0] + " Java " + Runtime.version().feature());
     } finally {
       system.terminate();

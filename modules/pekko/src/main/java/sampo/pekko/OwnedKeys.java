@@ -62,6 +62,11 @@ final class OwnedKeys {
       return !lost.isDone() && session.isAlive();
     }
 
+    /// Whether the key is no longer this owner's to release.
+    boolean isLost() {
+      return lost.isDone();
+    }
+
     /// @param tell is called on a thread of the client when the key is lost, with the failure of
     ///   the watch if that is the cause. Its result completes when the owner has stopped its work.
     void onLoss(Function<Optional<Throwable>, CompletionStage<Void>> tell) {

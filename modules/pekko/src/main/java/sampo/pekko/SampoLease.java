@@ -1,11 +1,14 @@
 package sampo.pekko;
 
 import com.google.protobuf.ByteString;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -34,46 +37,80 @@ import sampo.remoting.SchedulerTime;
 /// 3. The lease is held as long as the session is alive by the local clock and nobody changes the
 ///    key. The session ends for its owner before the members can delete the key, so no two owners
 ///    hold the lease at the same time.
-/// 4. When the actor system terminates, its leases are released after its actors have stopped, and
+/// 4. A lease that is granted after its caller's timeout is kept a short while, for the retry.
+/// 5. When the actor system terminates, its leases are released after its actors have stopped, and
 ///    their callbacks have returned. None can be acquired from then on.
-/// 5. Pekko releases the lease of a singleton before it stops that actor. The key stays until then,
-///    or until the session ends. So an attempt to get such a lease waits a while for the key to go.
+///
+/// `LeaseUser` has what Pekko's resolver, singletons and shards need beyond that.
 public final class SampoLease extends Lease {
 
-  /// An attempt to get the lease.
-  private static final class Attempt {
-    /// The answer to the caller.
-    private final CompletableFuture<Boolean> result = new CompletableFuture<>();
+  private static final Consumer<Optional<Throwable>> NO_CALLBACK = lost -> {};
 
+  /// The callers that share one result, and that are told of one loss.
+  private static final class Callers {
+    /// A caller that polls with ever new callbacks must not fill the heap.
+    private static final int MOST = 1000;
+
+    private final CompletableFuture<Boolean> result = new CompletableFuture<>();
+    private final List<Consumer<Optional<Throwable>>> callbacks = new ArrayList<>();
+
+    void add(Consumer<Optional<Throwable>> lost) {
+      if (lost.equals(NO_CALLBACK) || callbacks.contains(lost)) {
+        return;
+      }
+      if (callbacks.size() == MOST) {
+        callbacks.remove(1);
+      }
+      callbacks.add(lost);
+    }
+  }
+
+  /// An attempt to get the lease. It can outlast its callers, and then serves the next ones.
+  private static final class Attempt {
     /// Completes when the attempt can no longer take the lease.
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
 
+    /// Null after their timeout.
+    private @Nullable Callers waiting;
+
     private boolean isReleased;
+  }
+
+  /// A key that was put for this owner.
+  private static final class Grant {
+    private final Holding key;
+
+    /// Null while nobody knows of the key, and after its release.
+    private @Nullable Callers callers;
+
+    Grant(Holding key, @Nullable Callers callers) {
+      this.key = key;
+      this.callers = callers;
+    }
   }
 
   private final LeaseSettings settings;
   private final SampoClient client;
   private final ActorSystem<?> system;
   private final LeaseSessions sessions;
-  private final Optional<LeasedSingleton> singleton;
+  private final LeaseUser user;
   private final ByteString prefix;
   private final ByteString key;
   private final ByteString owner;
-  private final AtomicReference<@Nullable Holding> holding = new AtomicReference<>();
   private final Executor callbacks;
+
+  // Guarded by this, as are the fields of their classes.
   private @Nullable Attempt acquiring;
+  private @Nullable Grant granted;
+  private long requests;
 
   /// Called by Pekko through reflection.
   public SampoLease(LeaseSettings settings, ExtendedActorSystem application) {
-    this(
-        settings,
-        ClientSystem.get(application),
-        LeasedSingleton.of(settings.leaseName(), application));
+    this(settings, ClientSystem.get(application), LeaseUser.of(settings, application));
   }
 
-  private SampoLease(
-      LeaseSettings settings, ClientSystem shared, Optional<LeasedSingleton> singleton) {
-    this(settings, shared.client(), shared.system(), shared.leases(), singleton);
+  private SampoLease(LeaseSettings settings, ClientSystem shared, Optional<LeaseUser> user) {
+    this(settings, shared.client(), shared.system(), shared.leases(), user);
   }
 
   /// A lease that shares its session with no other.
@@ -82,15 +119,15 @@ public final class SampoLease extends Lease {
   }
 
   /// @param system has the timers, and runs the callbacks
-  /// @param singleton that runs under the lease, if any
+  /// @param user the part of Pekko that the lease is for, if any
   SampoLease(
       LeaseSettings settings,
       SampoClient client,
       ActorSystem<?> system,
       LeaseSessions sessions,
-      Optional<LeasedSingleton> singleton) {
+      Optional<LeaseUser> user) {
     this.sessions = sessions;
-    this.singleton = singleton;
+    this.user = user.orElse(LeaseUser.APPLICATION);
     this.settings = settings;
     this.client = client.withTimeout(settings.timeoutSettings().getOperationTimeout());
     this.system = system;
@@ -107,90 +144,117 @@ public final class SampoLease extends Lease {
 
   /// Whether this owner certainly holds the lease, by the local clock.
   @Override
-  public boolean checkLease() {
-    var held = holding.get();
-    return held != null && held.isHeld();
+  public synchronized boolean checkLease() {
+    return granted != null && granted.callers != null && granted.key.isHeld();
   }
 
   @Override
   public CompletionStage<Boolean> acquire() {
-    return acquire(lost -> {});
+    return acquire(NO_CALLBACK);
   }
 
   /// Tries to get the lease. While an attempt is in progress, further calls share its result.
   ///
   /// @param lost called once if the lease is lost after it was acquired, with the failure if there
-  ///   is one; not called after [#release]
+  ///   is one; not called after [#release]. That also holds if this owner had the lease already. Of
+  ///   more than 1,000 callbacks, the first and the latest are kept.
   /// @return false if another owner has the lease, or if this one has released it meanwhile; fails
   ///   with a [LeaseException] if the owner is unknown
   @Override
   public CompletionStage<Boolean> acquire(Consumer<Optional<Throwable>> lost) {
-    var mine = new Attempt();
+    var mine = new Callers();
+    mine.add(lost);
+    Attempt attempt;
+    boolean isNew;
     synchronized (this) {
+      long request = ++requests;
+      user.endWithoutRelease(system)
+          .ifPresent(end -> end.thenRunAsync(() -> releaseIfLatest(request), callbacks));
       // An attempt that began beside the end of another would take its own key for another owner's.
-      if (checkLease()) {
+      if (granted != null && granted.key.isHeld()) {
+        granted.callers = Objects.requireNonNullElse(granted.callers, mine);
+        granted.callers.add(lost);
         return CompletableFuture.completedStage(true);
       }
-      var others = acquiring;
-      if (others != null) {
-        return others.isReleased
-            ? others.ended.handle((released, failure) -> acquire(lost)).thenCompose(next -> next)
-            : others.result;
+      isNew = acquiring == null;
+      attempt = Objects.requireNonNullElseGet(acquiring, Attempt::new);
+      if (attempt.isReleased) {
+        return attempt.ended.handle((released, failure) -> acquire(lost)).thenCompose(next -> next);
       }
-      acquiring = mine;
+      if (attempt.waiting != null) {
+        attempt.waiting.add(lost);
+        return attempt.waiting.result;
+      }
+      attempt.waiting = mine;
+      acquiring = attempt;
     }
-    var timeout = settings.timeoutSettings().getOperationTimeout();
-    SchedulerTime.of(system)
-        .schedule(
-            timeout,
-            system.executionContext(),
-            () ->
-                mine.result.completeExceptionally(
-                    new LeaseTimeoutException(about("has no answer"))));
-    isFree(mine)
-        .thenCompose(free -> free ? take() : CompletableFuture.completedStage(Optional.empty()))
-        .whenComplete(
-            (taken, failure) -> {
-              if (failure == null) {
-                end(mine, taken, lost);
-                mine.result.complete(false);
-              } else {
-                end(mine, Optional.empty(), lost);
-                mine.result.completeExceptionally(
-                    new LeaseException(about("is unknown: " + failure)));
-              }
-            });
+    after(operationTimeout(), () -> timeOut(attempt, mine));
+    if (isNew) {
+      isFree(mine)
+          .thenCompose(free -> free ? take() : CompletableFuture.completedStage(Optional.empty()))
+          .whenComplete(
+              (taken, failure) ->
+                  end(attempt, failure == null ? taken : Optional.empty(), failure));
+    }
     return mine.result;
+  }
+
+  /// An actor that has started again meanwhile goes on with the same lease.
+  private synchronized void releaseIfLatest(long request) {
+    if (request == requests) {
+      var unused = release();
+    }
+  }
+
+  private Duration operationTimeout() {
+    return settings.timeoutSettings().getOperationTimeout();
+  }
+
+  private void after(Duration delay, Runnable task) {
+    SchedulerTime.of(system).schedule(delay, system.executionContext(), task);
+  }
+
+  private void timeOut(Attempt attempt, Callers callers) {
+    synchronized (this) {
+      if (!callers.equals(attempt.waiting)) {
+        return;
+      }
+      attempt.waiting = null;
+    }
+    callers.result.completeExceptionally(new LeaseTimeoutException(about("has no answer")));
   }
 
   private String about(String what) {
     return "the owner of lease %s %s".formatted(settings.leaseName(), what);
   }
 
-  /// Ends an attempt. If its caller has given up, the lease is given back.
-  private void end(Attempt attempt, Optional<Holding> taken, Consumer<Optional<Throwable>> lost) {
-    boolean isWanted;
+  private void end(Attempt attempt, Optional<Holding> taken, @Nullable Throwable failure) {
+    Callers callers;
+    Grant grant = null;
     synchronized (this) {
       acquiring = null;
-      isWanted = !attempt.isReleased && !attempt.result.isDone();
-      if (isWanted) {
-        taken.ifPresent(holding::set);
+      callers = attempt.waiting;
+      attempt.waiting = null;
+      if (taken.isPresent() && !attempt.isReleased) {
+        grant = new Grant(taken.get(), callers);
+        granted = grant;
       }
     }
-    if (taken.isPresent() && isWanted) {
-      taken.get().onLoss(failure -> lose(taken.get(), failure, lost));
-      if (!attempt.result.complete(true)) {
-        var unused = release();
-      }
-      attempt.ended.complete(true);
-    } else if (taken.isPresent()) {
+    if (grant != null) {
+      keep(grant, callers);
+    } else if (callers != null && failure != null) {
+      callers.result.completeExceptionally(new LeaseException(about("is unknown: " + failure)));
+    } else if (callers != null) {
+      callers.result.complete(false);
+    }
+    if (grant == null && taken.isPresent()) {
       giveBack(taken.get())
           .whenComplete(
-              (released, failure) -> {
-                if (failure == null) {
+              (released, kept) -> {
+                if (kept == null) {
                   attempt.ended.complete(true);
                 } else {
-                  attempt.ended.completeExceptionally(failure);
+                  attempt.ended.completeExceptionally(kept);
                 }
               });
     } else {
@@ -198,30 +262,57 @@ public final class SampoLease extends Lease {
     }
   }
 
+  /// @param callers null if they have given up
+  private void keep(Grant grant, @Nullable Callers callers) {
+    grant.key.onLoss(failure -> lose(grant, failure));
+    if (callers == null) {
+      after(user.retriesWithin(operationTimeout()), () -> giveBackIfUnused(grant));
+    } else if (!callers.result.complete(true)) {
+      // A caller has canceled the result.
+      var unused = release();
+    }
+  }
+
+  private void giveBackIfUnused(Grant grant) {
+    synchronized (this) {
+      if (!grant.equals(granted) || grant.callers != null) {
+        return;
+      }
+      granted = null;
+    }
+    var unused = giveBack(grant.key);
+  }
+
   /// Whether nobody has the key. Only then is it worth a write.
-  private CompletionStage<Boolean> isFree(Attempt attempt) {
+  private CompletionStage<Boolean> isFree(Callers callers) {
     return client
         .get(key)
         .thenCompose(
-            found ->
-                found.getKvsCount() == 0 || singleton.isEmpty()
-                    ? CompletableFuture.completedStage(found.getKvsCount() == 0)
-                    : changesSoon(found.getHeader().getRevision(), attempt)
-                        .thenApply(changed -> changed && singleton.get().isManaged()));
+            found -> {
+              if (found.getKvsCount() == 0) {
+                return CompletableFuture.completedStage(true);
+              }
+              var theirs = found.getKvs(0);
+              if (user.mayReplace(theirs.getValue().toStringUtf8())) {
+                var deletion = client.transaction().ifRevision(key, theirs.getModRevision());
+                return deletion.delete(key).run().thenApply(deletedOrChanged -> true);
+              }
+              return user.followsHandOver()
+                  ? changesSoon(found.getHeader().getRevision(), callers)
+                      .thenApply(changed -> changed && user.isRunning())
+                  : CompletableFuture.completedStage(false);
+            });
   }
 
-  /// The next manager asks as soon as the singleton has stopped, while its key is being deleted. A
-  /// refusal would leave the cluster without the singleton for Pekko's `lease-retry-interval`.
-  ///
-  /// @return false also if the attempt is given up, or the watch fails: the key was taken when read
-  private CompletionStage<Boolean> changesSoon(long revision, Attempt attempt) {
+  /// @return false also if the callers give up, or the watch fails: the key was taken when read
+  private CompletionStage<Boolean> changesSoon(long revision, Callers callers) {
     var givenUp = KillSwitches.shared("sampo-lease");
-    attempt.result.whenComplete((result, failure) -> givenUp.shutdown());
+    callers.result.whenComplete((result, failure) -> givenUp.shutdown());
     return client
         .watch(WatchCreateRequest.newBuilder().setKey(key).setStartRevision(revision + 1).build())
         .via(givenUp.flow())
         .filter(WatchUpdate.Events.class::isInstance)
-        .takeWithin(settings.timeoutSettings().getOperationTimeout().dividedBy(2))
+        .takeWithin(operationTimeout().dividedBy(2))
         .withAttributes(ActorAttributes.dispatcher("sampo.client.dispatcher"))
         .runWith(Sink.headOption(), system)
         .handle((change, failure) -> failure == null && change.isPresent());
@@ -229,26 +320,32 @@ public final class SampoLease extends Lease {
 
   /// @return empty if another owner was faster
   private CompletionStage<Optional<Holding>> take() {
-    return sessions.take(
-        client, prefix, key, owner, settings.timeoutSettings().getHeartbeatTimeout());
+    var timeToLive = user.timeToLive(settings.timeoutSettings().getHeartbeatTimeout());
+    return sessions.take(client, prefix, key, owner, timeToLive);
   }
 
-  private CompletionStage<Void> lose(
-      Holding held, Optional<Throwable> failure, Consumer<Optional<Throwable>> lost) {
-    return holding.compareAndSet(held, null)
-        ? CompletableFuture.runAsync(() -> lost.accept(failure), callbacks)
-            .whenComplete(
-                (told, thrown) -> {
-                  if (thrown != null) {
-                    system
-                        .log()
-                        .error(
-                            "the callback of lost lease {} has failed",
-                            settings.leaseName(),
-                            thrown);
-                  }
-                })
-        : CompletableFuture.completedStage(null);
+  private CompletionStage<Void> lose(Grant grant, Optional<Throwable> failure) {
+    Callers callers;
+    synchronized (this) {
+      callers = grant.callers;
+      grant.callers = null;
+    }
+    if (callers == null) {
+      return CompletableFuture.completedStage(null);
+    }
+    return CompletableFuture.allOf(
+            callers.callbacks.stream()
+                .map(lost -> CompletableFuture.runAsync(() -> tell(lost, failure), callbacks))
+                .toArray(CompletableFuture<?>[]::new))
+        .thenRun(user::hasLost);
+  }
+
+  private void tell(Consumer<Optional<Throwable>> lost, Optional<Throwable> failure) {
+    try {
+      lost.accept(failure);
+    } catch (RuntimeException | Error thrown) {
+      system.log().error("the callback of lost lease {} has failed", settings.leaseName(), thrown);
+    }
   }
 
   /// Gives the lease back, if this owner holds it. An attempt to get it that is in progress ends
@@ -260,24 +357,31 @@ public final class SampoLease extends Lease {
   @Override
   public CompletionStage<Boolean> release() {
     Attempt attempt;
-    Holding held;
+    Callers waiting = null;
+    Grant grant;
     synchronized (this) {
       attempt = acquiring;
-      held = holding.getAndSet(null);
+      grant = granted;
+      granted = null;
+      if (grant != null) {
+        grant.callers = null;
+      }
       if (attempt != null) {
         attempt.isReleased = true;
+        waiting = attempt.waiting;
+        attempt.waiting = null;
       }
     }
+    if (waiting != null) {
+      waiting.result.complete(false);
+    }
     if (attempt != null) {
-      attempt.result.complete(false);
       return attempt.ended;
     }
-    if (held == null) {
+    if (grant == null || grant.key.isLost()) {
       return CompletableFuture.completedStage(true);
     }
-    return singleton.isEmpty()
-        ? giveBack(held)
-        : singleton.get().stopped(system).thenCompose(stopped -> giveBack(held));
+    return user.stopped(system).thenCompose(stopped -> giveBack(grant.key));
   }
 
   private CompletionStage<Boolean> giveBack(Holding held) {

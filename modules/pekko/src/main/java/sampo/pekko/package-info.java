@@ -8,7 +8,8 @@
 /// - `sampo.pekko.ask`: a typed protocol for actors.
 /// - [ClientSystem]: the client that these parts share.
 /// - `LeaseSessions`, `OwnedKeys`, `KeyOwners`: the session and the watch that leases share.
-/// - `LeasedSingleton`: tells a lease when its singleton has stopped.
+/// - `LeaseUser`, `LeasedResolver`, `LeasedSingleton`, `LeasedShard`: what Pekko's own users of a
+///   lease need beyond its contract.
 /// - `KeptKeys`: keys that exist as long as a process runs.
 @NullMarked
 package sampo.pekko;

@@ -1,0 +1,133 @@
+package sampo.pekko;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.ActorSystemImpl;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.coordination.lease.javadsl.Lease;
+import org.apache.pekko.coordination.lease.javadsl.LeaseProvider;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import sampo.client.Application;
+import sampo.client.TinyCluster;
+import sampo.client.TinyMember;
+
+/// The lease of the strategy `lease-majority`, asked for as the resolver does. A refusal downs the
+/// side that asks, so this class finds a lease that refuses the only side, or serves both.
+@Tag("slow")
+@Timeout(120)
+final class ResolverLeaseTest {
+
+  private static final String NAME = "shop-pekko-sbr";
+  private static final String RESOLVER = "pekko.cluster.split-brain-resolver.";
+
+  private final TinyCluster cluster = new TinyCluster();
+  private final TinyMember member = cluster.start();
+  private final Applications applications = new Applications();
+  private final Map<String, Object> settings = new HashMap<>(Application.LONG_TIMEOUTS);
+
+  ResolverLeaseTest() {
+    settings.put("sampo.client.contact-points", List.of(member.address()));
+    settings.put("pekko.coordination.lease.sampo.heartbeat-timeout", "1 h");
+    settings.put("pekko.coordination.lease.sampo.lease-operation-timeout", "60 s");
+    settings.put("pekko.coordinated-shutdown.run-by-actor-system-terminate", "off");
+    settings.put(RESOLVER + "stable-after", "1 h");
+  }
+
+  @AfterEach
+  void stop() {
+    applications.close();
+    cluster.close();
+  }
+
+  private static <T> T done(CompletionStage<T> stage) {
+    return stage.toCompletableFuture().join();
+  }
+
+  private static Lease lease(ActorSystem<Void> node, String name) {
+    return LeaseProvider.get(node)
+        .getLease(name, "pekko.coordination.lease.sampo", node.address().hostPort());
+  }
+
+  private ActorSystem<Void> alone() {
+    var node = applications.start(settings);
+    Cluster.get(node).join(node.address());
+    await().until(() -> Applications.membersUp(node) == 1);
+    return node;
+  }
+
+  private ActorSystem<Void> beside(ActorSystem<Void> first) {
+    var node = applications.start(settings);
+    Cluster.get(node).join(first.address());
+    await().until(() -> Applications.membersUp(node) == 2);
+    return node;
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'', shop-pekko-sbr, 10 m, 300",
+    "own, own, 10 m, 300",
+    "own, shop-pekko-sbr, 10 m, 3600",
+    "'', shop-pekko-sbr, 5 h, 3600"
+  })
+  void itExpiresWellWithinStableAfter(String named, String name, String stableAfter, long seconds) {
+    settings.put(RESOLVER + "lease-majority.lease-name", named);
+    settings.put(RESOLVER + "stable-after", stableAfter);
+    var node = applications.start(settings);
+    var client = ClientSystem.get(node).client();
+
+    assertThat(done(lease(node, name).acquire())).isTrue();
+
+    long session = done(client.get("pekko/leases/" + name)).getKvs(0).getLease();
+    assertThat(done(client.leaseTimeToLive(session, false)).getGrantedTTL()).isEqualTo(seconds);
+  }
+
+  @Test
+  void theNextLeaderOfTheSameSideTakesItOver() {
+    var first = alone();
+    var second = beside(first);
+    var otherSide = alone();
+    assertThat(done(lease(first, NAME).acquire())).isTrue();
+    assertThat(done(lease(first, "job").acquire())).isTrue();
+
+    assertThat(done(lease(otherSide, NAME).acquire())).isFalse();
+    assertThat(done(lease(second, "job").acquire())).isFalse();
+    assertThat(done(lease(second, NAME).acquire())).isTrue();
+
+    await().until(() -> !lease(first, NAME).checkLease());
+    assertThat(done(lease(first, NAME).release())).isTrue();
+    assertThat(done(lease(otherSide, NAME).acquire())).isFalse();
+  }
+
+  @Test
+  void anUnreachableOwnerKeepsIt() {
+    var first = alone();
+    var second = beside(first);
+    ((ActorSystemImpl) second.classicSystem()).abort();
+    done(ClientSystem.get(first).client().put("pekko/leases/" + NAME, second.address().hostPort()));
+    await().until(() -> !Cluster.get(first).state().getUnreachable().isEmpty());
+
+    assertThat(done(lease(first, NAME).acquire())).isFalse();
+  }
+
+  /// Both sides of a partition of one data center can reach it.
+  @Test
+  void anOwnerInAnotherDataCenterKeepsIt() {
+    var first = alone();
+    settings.put("pekko.cluster.multi-data-center.self-data-center", "west");
+    var second = beside(first);
+    assertThat(done(lease(first, NAME).acquire())).isTrue();
+
+    assertThat(done(lease(second, NAME).acquire())).isFalse();
+  }
+}
