@@ -96,6 +96,17 @@ final class DiscoveryTest {
   }
 
   @Test
+  void aServiceIsRegisteredAgainEachTimeItsKeyIsDeleted() {
+    offer("shop", "east:80");
+    var client = ClientSystem.get(finder.classicSystem()).client();
+    for (int deletions = 0; deletions < 2; deletions++) {
+      await().until(() -> !found("shop").isEmpty());
+      client.delete("pekko/services/shop/east:80").toCompletableFuture().join();
+    }
+    await().untilAsserted(() -> assertThat(found("shop")).containsExactly("east:80"));
+  }
+
+  @Test
   void aLookupWithoutMembersFailsInTime() {
     assertThat(found("shop")).isEmpty();
     member.close();

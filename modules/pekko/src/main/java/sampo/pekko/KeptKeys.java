@@ -9,9 +9,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sampo.client.Session;
+import sampo.client.WatchUpdate;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RequestOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
+import sampo.etcd.etcdserverpb.WatchCreateRequest;
 import sampo.remoting.SchedulerTime;
 
 /// Keys that exist as long as this process runs, so that others find it.
@@ -19,7 +21,8 @@ import sampo.remoting.SchedulerTime;
 /// 1. A transaction puts the keys with the lease of a [Session].
 /// 2. If that fails, or when the session has ended, the process tries again after a pause, with
 ///    another session.
-/// 3. [#remove] ends the session, which deletes the keys. The keys of a process that fails are
+/// 3. The process watches the keys, and puts them again when somebody deletes one.
+/// 4. [#remove] ends the session, which deletes the keys. The keys of a process that fails are
 ///    deleted after `sampo.pekko.time-to-live`.
 final class KeptKeys {
 
@@ -79,7 +82,13 @@ final class KeptKeys {
       return;
     }
     opened.ended().thenRun(this::openLater);
-    shared
+    write(opened)
+        .thenAccept(revision -> pairs.keySet().forEach(key -> watch(key, revision, opened)));
+  }
+
+  /// @return the revision of the keys; fails if they are not put, which ends the session
+  private CompletionStage<Long> write(Session opened) {
+    return shared
         .client()
         .txn(puts(opened.lease()))
         .whenComplete(
@@ -90,7 +99,33 @@ final class KeptKeys {
                 warn(failure);
                 opened.close();
               }
-            });
+            })
+        .thenApply(written -> written.getHeader().getRevision());
+  }
+
+  /// A compaction may have hidden a deletion. Without the permission to read the key, the watch
+  /// ends with a warning.
+  private void watch(String key, long revision, Session opened) {
+    var deletions =
+        WatchCreateRequest.newBuilder()
+            .setKey(ByteString.copyFromUtf8(key))
+            .setStartRevision(revision + 1)
+            .addFilters(WatchCreateRequest.FilterType.NOPUT)
+            .build();
+    var watch =
+        shared
+            .client()
+            .watch(
+                deletions,
+                update -> {
+                  boolean mayBeDeleted =
+                      update instanceof WatchUpdate.Events
+                          || update instanceof WatchUpdate.Compacted;
+                  if (mayBeDeleted && !removed && opened.isAlive()) {
+                    write(opened);
+                  }
+                });
+    opened.ended().thenRun(watch::close);
   }
 
   private TxnRequest puts(long lease) {

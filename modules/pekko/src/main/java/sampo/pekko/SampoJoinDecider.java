@@ -1,12 +1,18 @@
 package sampo.pekko;
 
 import com.google.protobuf.ByteString;
+import java.time.Duration;
+import java.time.LocalDateTime;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.discovery.ServiceDiscovery;
 import org.apache.pekko.dispatch.Futures;
 import org.apache.pekko.management.cluster.bootstrap.ClusterBootstrapSettings;
 import org.apache.pekko.management.cluster.bootstrap.JoinDecider;
@@ -15,6 +21,7 @@ import org.apache.pekko.management.cluster.bootstrap.JoinOtherSeedNodes;
 import org.apache.pekko.management.cluster.bootstrap.JoinSelf;
 import org.apache.pekko.management.cluster.bootstrap.KeepProbing;
 import org.apache.pekko.management.cluster.bootstrap.SeedNodesInformation;
+import org.apache.pekko.management.cluster.bootstrap.SeedNodesObservation;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,23 +38,41 @@ import scala.concurrent.Future;
 /// however many nodes start at the same time.
 ///
 /// 1. Each node of a cluster has a key `prefix/SERVICE/ADDRESS`, as long as it runs.
-/// 2. A node that finds no cluster puts its key if there is none of another node. The transaction
-///    succeeds for one node only, which forms the cluster by joining itself.
-/// 3. The others go on probing until they find the cluster, and join it. A node that is up puts its
+/// 2. A missing key is no proof that no cluster runs: its nodes may have another decider, or be
+///    about to put their keys again. So a node that finds no cluster waits, as with Pekko's
+///    decider, until the discovered contact points have responded, and until neither they have
+///    changed nor a key has existed for `stable-margin`.
+/// 3. A node that does not have the lowest address waits longer, because the one that has may form
+///    a cluster with Pekko's decider.
+/// 4. The node puts its key if there is none of another node. The transaction succeeds for one node
+///    only, which forms the cluster by joining itself.
+/// 5. The others go on probing until they find the cluster, and join it. A node that is up puts its
 ///    key. So there is a key even when the first node has left.
-/// 4. If the first node fails before it has formed the cluster, its key is deleted after
+/// 6. If the first node fails before it has formed the cluster, its key is deleted after
 ///    `sampo.pekko.time-to-live`, and another node does it.
 public final class SampoJoinDecider implements JoinDecider {
 
   private static final Logger LOGGER = LoggerFactory.getLogger(SampoJoinDecider.class);
 
+  private static final String REQUIRED =
+      "pekko.management.cluster.bootstrap.contact-point-discovery.required-contact-point-nr";
+
   private final ClientSystem shared;
-  private final boolean mayForm;
+  private final ClusterBootstrapSettings settings;
+
+  /// Whether the application has set the required number of contact points. Pekko's default must
+  /// not keep a single node from forming a cluster.
+  private final boolean hasOwnRequiredNumber;
+
   private final ByteString nodes;
   private final String address;
 
   /// The session of this node's key while it forms the cluster.
   private volatile @Nullable Session forming;
+
+  /// The time since which this node has found neither a cluster nor a key; null if it has just
+  /// found a key, or could not look.
+  private volatile @Nullable LocalDateTime noKeySince;
 
   /// Called by Pekko through reflection.
   public SampoJoinDecider(ActorSystem application, ClusterBootstrapSettings settings) {
@@ -55,7 +80,10 @@ public final class SampoJoinDecider implements JoinDecider {
     var prefix = application.settings().config().getString("sampo.pekko.clusters") + service + "/";
     var cluster = Cluster.get(application);
     this.shared = ClientSystem.get(application);
-    this.mayForm = settings.newClusterEnabled();
+    this.settings = settings;
+    this.hasOwnRequiredNumber =
+        !"reference.conf"
+            .equals(application.settings().config().getValue(REQUIRED).origin().resource());
     this.nodes = ByteString.copyFromUtf8(prefix);
     this.address = cluster.selfAddress().toString();
     cluster.registerOnMemberUp(() -> keepKey(application));
@@ -85,10 +113,12 @@ public final class SampoJoinDecider implements JoinDecider {
       return Futures.successful(new JoinOtherSeedNodes(found.getAllSeedNodes()));
     }
     var decision = Futures.<JoinDecision>promise();
-    (mayForm ? isFirst() : CompletableFuture.completedStage(false))
+    boolean mayForm = settings.newClusterEnabled() && haveResponded(found);
+    (mayForm ? isFirst(found) : CompletableFuture.completedStage(false))
         .whenComplete(
             (first, failure) -> {
               if (failure != null) {
+                noKeySince = null;
                 LOGGER.warn("cannot find out whether there is a cluster: {}", failure.toString());
               }
               decision.success(
@@ -97,8 +127,58 @@ public final class SampoJoinDecider implements JoinDecider {
     return decision.future();
   }
 
-  /// Whether there is no key of a node, and this node has put the first one.
-  private CompletionStage<Boolean> isFirst() {
+  /// Whether the contact points that Pekko's settings ask for have said that they know no cluster.
+  private boolean haveResponded(SeedNodesInformation found) {
+    var discovery = settings.contactPointDiscovery();
+    var silent = new HashSet<>(found.getContactPoints());
+    int required =
+        hasOwnRequiredNumber
+            ? discovery.requiredContactPointsNr()
+            : Math.min(discovery.requiredContactPointsNr(), silent.size());
+    var responses = found.getSeedNodesObservations();
+    responses.forEach(response -> silent.remove(response.contactPoint()));
+    if (responses.size() < required
+        || (discovery.contactWithAllContactPoints() && !silent.isEmpty())) {
+      LOGGER.info(
+          "forms no cluster yet: {} of {} required contact points have responded, and these have"
+              + " not: {}",
+          responses.size(),
+          required,
+          silent);
+      return false;
+    }
+    return true;
+  }
+
+  /// Notes whether there is a key, and tells whether the waits of steps 2 and 3 are over.
+  private boolean hasWaited(SeedNodesInformation found, boolean hasKey) {
+    var since = hasKey ? null : Objects.requireNonNullElse(noKeySince, found.currentTime());
+    noKeySince = since;
+    if (since == null) {
+      return false;
+    }
+    var wait = Duration.ofNanos(settings.contactPointDiscovery().stableMargin().toNanos());
+    if (!isLowest(found)) {
+      wait =
+          wait.multipliedBy(2).plusNanos(settings.contactPoint().probingFailureTimeout().toNanos());
+    }
+    var latest = found.currentTime().minus(wait);
+    return !since.isAfter(latest) && !found.contactPointsChangedAt().isAfter(latest);
+  }
+
+  /// Whether no other node has responded at a lower address than this one, in Pekko's order.
+  private boolean isLowest(SeedNodesInformation found) {
+    return found.getSeedNodesObservations().stream()
+        .min(
+            Comparator.comparing(
+                SeedNodesObservation::contactPoint,
+                ServiceDiscovery.ResolvedTarget$.MODULE$.addressOrdering()))
+        .map(lowest -> lowest.sourceAddress().toString().equals(address))
+        .orElse(true);
+  }
+
+  /// Whether there has been no key of a node for long enough, and this node has put the first one.
+  private CompletionStage<Boolean> isFirst(SeedNodesInformation found) {
     var any =
         RangeRequest.newBuilder()
             .setKey(nodes)
@@ -109,10 +189,10 @@ public final class SampoJoinDecider implements JoinDecider {
         .client()
         .get(any)
         .thenCompose(
-            found ->
-                found.getKvsCount() > 0
-                    ? CompletableFuture.completedStage(false)
-                    : shared.client().openSession(shared.timeToLive()).thenCompose(this::putFirst));
+            keys ->
+                hasWaited(found, keys.getKvsCount() > 0)
+                    ? shared.client().openSession(shared.timeToLive()).thenCompose(this::putFirst)
+                    : CompletableFuture.completedStage(false));
   }
 
   /// After a failure the key may be there. It ends with its session.

@@ -1,0 +1,160 @@
+package sampo.pekko;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.LocalDateTime;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.discovery.ServiceDiscovery.ResolvedTarget;
+import org.apache.pekko.management.cluster.bootstrap.ClusterBootstrapSettings;
+import org.apache.pekko.management.cluster.bootstrap.JoinSelf;
+import org.apache.pekko.management.cluster.bootstrap.SeedNodesInformation;
+import org.apache.pekko.management.cluster.bootstrap.SeedNodesObservation;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import sampo.client.Application;
+import sampo.client.SampoClient;
+import sampo.client.TinyCluster;
+import scala.Option;
+import scala.jdk.javaapi.CollectionConverters;
+import scala.jdk.javaapi.FutureConverters;
+
+/// When [SampoJoinDecider] forms a cluster, for given observations of Cluster Bootstrap at given
+/// times. Pekko's defaults are 5 s for `stable-margin` and 3 s for `probing-failure-timeout`.
+@Timeout(120)
+final class JoinDecisionTest {
+
+  private static final LocalDateTime STARTUP = LocalDateTime.of(2020, 1, 1, 0, 0);
+  private static final String BOOTSTRAP = "pekko.management.cluster.bootstrap.";
+  private static final String DISCOVERY = BOOTSTRAP + "contact-point-discovery.";
+  private static final int LOWER = 1;
+  private static final int SELF = 2;
+  private static final int HIGHER = 3;
+
+  private final TinyCluster sampo = new TinyCluster();
+  private final Applications applications = new Applications();
+  private ActorSystem system;
+  private SampoJoinDecider decider;
+  private Set<Integer> discovered = Set.of(SELF);
+  private int discoveredAt;
+
+  @AfterEach
+  void stop() {
+    applications.close();
+    sampo.close();
+  }
+
+  private void start(Map<String, ?> settings) {
+    Map<String, Object> all = new HashMap<>(settings);
+    all.putAll(Application.LONG_TIMEOUTS);
+    all.put("sampo.pekko.time-to-live", "1 h");
+    all.put("sampo.client.contact-points", List.of(sampo.start().address()));
+    system = applications.start(all).classicSystem();
+    decider =
+        new SampoJoinDecider(
+            system, new ClusterBootstrapSettings(system.settings().config(), system.log()));
+  }
+
+  private SampoClient client() {
+    return ClientSystem.get(system).client();
+  }
+
+  private static ResolvedTarget target(int port) {
+    return new ResolvedTarget("127.0.0.1", Option.apply(port), Option.empty());
+  }
+
+  /// @param responding the contact points that have said that they know no cluster
+  private boolean formsAt(int second, Integer... responding) {
+    var now = STARTUP.plusSeconds(second);
+    var self = Cluster.get(system).selfAddress();
+    var responses =
+        Set.of(responding).stream()
+            .map(
+                port ->
+                    new SeedNodesObservation(
+                        now,
+                        target(port),
+                        port == SELF ? self : new Address("pekko", "shop", "127.0.0.1", port),
+                        CollectionConverters.asScala(Set.<Address>of()).toSet()))
+            .collect(Collectors.toSet());
+    var targets = discovered.stream().map(JoinDecisionTest::target).toList();
+    var found =
+        new SeedNodesInformation(
+            now,
+            STARTUP.plusSeconds(discoveredAt),
+            CollectionConverters.asScala(targets).toSet(),
+            CollectionConverters.asScala(responses).toSet());
+    var decision = FutureConverters.asJava(decider.decide(found)).toCompletableFuture().join();
+    return decision.equals(JoinSelf.getInstance());
+  }
+
+  @Test
+  void aSingleNodeFormsAClusterWhenTheDiscoveryHasBeenStable() {
+    start(Map.of());
+    assertThat(formsAt(0, SELF)).isFalse();
+    discoveredAt = 3;
+    assertThat(formsAt(7, SELF)).isFalse();
+    assertThat(formsAt(8, SELF)).isTrue();
+  }
+
+  @Test
+  void aSilentContactPointMayBeANodeWithoutAKey() {
+    start(Map.of());
+    discovered = Set.of(SELF, HIGHER, HIGHER + 1);
+    assertThat(formsAt(0, SELF, HIGHER)).isFalse();
+    assertThat(formsAt(100, SELF, HIGHER)).isFalse();
+    assertThat(formsAt(101, SELF, HIGHER, HIGHER + 1)).isFalse();
+    assertThat(formsAt(106, SELF, HIGHER, HIGHER + 1)).isTrue();
+  }
+
+  @Test
+  void theRequiredNumberSufficesIfNotAllContactPointsHaveToRespond() {
+    start(Map.of(DISCOVERY + "contact-with-all-contact-points", "off"));
+    discovered = Set.of(SELF, HIGHER, HIGHER + 1);
+    assertThat(formsAt(0, SELF)).isFalse();
+    assertThat(formsAt(100, SELF)).isFalse();
+    assertThat(formsAt(101, SELF, HIGHER)).isFalse();
+    assertThat(formsAt(106, SELF, HIGHER)).isTrue();
+  }
+
+  @Test
+  void aRequiredNumberThatTheApplicationHasSetHolds() {
+    start(Map.of(DISCOVERY + "required-contact-point-nr", 2));
+    assertThat(formsAt(0, SELF)).isFalse();
+    assertThat(formsAt(100, SELF)).isFalse();
+  }
+
+  @Test
+  void theNodeWithTheLowestAddressHasTimeToFormTheClusterFirst() {
+    start(Map.of());
+    discovered = Set.of(LOWER, SELF);
+    assertThat(formsAt(0, LOWER, SELF)).isFalse();
+    assertThat(formsAt(12, LOWER, SELF)).isFalse();
+    assertThat(formsAt(13, LOWER, SELF)).isTrue();
+  }
+
+  @Test
+  void aNodeHasTimeToPutItsDeletedKeyAgain() {
+    start(Map.of());
+    assertThat(formsAt(0, SELF)).isFalse();
+    client().put("pekko/clusters/shop/other", "other").toCompletableFuture().join();
+    assertThat(formsAt(100, SELF)).isFalse();
+    client().delete("pekko/clusters/shop/other").toCompletableFuture().join();
+    assertThat(formsAt(101, SELF)).isFalse();
+    assertThat(formsAt(106, SELF)).isTrue();
+  }
+
+  @Test
+  void noClusterIsFormedIfNewOnesAreDisabled() {
+    start(Map.of(BOOTSTRAP + "new-cluster-enabled", "off"));
+    assertThat(formsAt(0, SELF)).isFalse();
+    assertThat(formsAt(100, SELF)).isFalse();
+  }
+}
