@@ -17,6 +17,8 @@ import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.PreRestart;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterEach;
@@ -164,12 +166,18 @@ final class ActorsGuideTest {
     return Behaviors.setup(
         context -> {
           store.tell(new Store.Acquire("billing", "node-1", context.getSelf()));
-          return Behaviors.receiveMessage(
-              event -> {
+          return Behaviors.receive(
+              (unused, event) -> {
                 switch (event) {
                   case Store.Acquired won -> job.start(won.fencingToken());
                   case Store.Lost lost -> job.stop();
                   case Store.Rejected no -> throw new IllegalStateException(no.cause());
+                }
+                return Behaviors.same();
+              },
+              (unused, signal) -> {
+                if (signal instanceof PostStop || signal instanceof PreRestart) {
+                  job.stop(); // an actor that stops gets no Lost
                 }
                 return Behaviors.same();
               });
@@ -194,11 +202,13 @@ final class ActorsGuideTest {
     var second = new Job();
     var leader = testKit.spawn(leading(store, first));
     await().until(() -> first.token > 0);
+    long token = first.token;
     testKit.spawn(leading(store, second));
 
     testKit.stop(leader);
 
-    await().until(() -> second.token > first.token);
+    await().until(() -> second.token > token);
+    assertThat(first.token).as("the token of the job that has stopped").isZero();
   }
 
   /// `SampoClusterTest` runs these calls.

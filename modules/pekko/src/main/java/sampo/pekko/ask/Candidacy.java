@@ -72,7 +72,8 @@ final class Candidacy {
   }
 
   private Behavior<Message> rejected(Failed failed) {
-    command.owner().tell(new Store.Rejected(command, failed.cause));
+    Replies.tell(
+        command.owner(), Store.OwnerEvent.class, new Store.Rejected(command, failed.cause));
     return idle();
   }
 

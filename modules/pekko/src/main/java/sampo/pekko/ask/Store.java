@@ -16,8 +16,10 @@ import sampo.etcd.etcdserverpb.TxnResponse;
 /// serializer. No component is null; a text stands for its bytes in UTF-8.
 ///
 /// Each [Get], [Put], [Delete] and [Txn] gets one reply, at the latest after
-/// `sampo.client.timeout`, so the timeout of an ask should be longer. Requests run concurrently:
-/// one sees the effect of another only if it is sent after that one's reply.
+/// `sampo.client.timeout`, so the timeout of an ask should be longer.
+///
+/// One sender's commands for one key take effect in the order in which it has sent them, except a
+/// write that ends with [OutcomeUnknown]. Commands for different keys run concurrently.
 public final class Store {
 
   private Store() {}
@@ -119,7 +121,9 @@ public final class Store {
   /// The command has had no effect, and never will. A subscription or a candidacy has ended.
   ///
   /// @param cause an [sampo.etcd.EtcdException] with the error of the cluster, or a
-  ///   [sampo.client.ClientException], such as that no member was reachable
+  ///   [sampo.client.ClientException], such as that no member was reachable. A command that waits
+  ///   for earlier ones of its keys has the error `TIMEOUT` if its time is up before its turn, and
+  ///   `TOO_MANY_REQUESTS` if such commands fill `sampo.client.max-waiting-bytes`
   public record Rejected(Command command, Throwable cause)
       implements GetReply, WriteReply, TxnReply, SubscriptionEvent, OwnerEvent {}
 

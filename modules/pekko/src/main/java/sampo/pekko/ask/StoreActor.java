@@ -2,24 +2,21 @@ package sampo.pekko.ask;
 
 import com.google.protobuf.ByteString;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import org.apache.pekko.actor.DeadLetterSuppression;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import sampo.client.ClientException;
 import sampo.client.RenewingSession;
 import sampo.client.SampoClient;
-import sampo.etcd.EtcdError;
-import sampo.etcd.EtcdException;
-import sampo.etcd.etcdserverpb.RangeResponse;
-import sampo.util.threads.Failures;
+import sampo.remoting.SchedulerTime;
 
-/// The actor of [SampoStore]. Replies go from the client to their receivers without passing it.
+/// The actor of [SampoStore]. A message does not name its sender, so the actor keeps the order of
+/// all commands for a key ([KeyOrder]).
 ///
 /// It watches subscribers and owners, and stops the children that serve them when they end. A child
 /// never stops on its own, so a second command always finds the child of the first, or none.
@@ -34,7 +31,13 @@ final class StoreActor {
   /// A subscriber or an owner has stopped.
   private record Ended(ActorRef<?> user) {}
 
+  /// The next step of a command, as after a response.
+  private record Step(Runnable code) implements DeadLetterSuppression {}
+
   private final ActorContext<Object> context;
+  private final Executor later;
+  private final KeyOrder order = new KeyOrder();
+  private final Requests requests;
   private final SampoClient client;
   private final Supplier<RenewingSession> session;
   private final Map<ActorRef<?>, Children> users = new HashMap<>();
@@ -44,6 +47,11 @@ final class StoreActor {
     this.context = context;
     this.client = client;
     this.session = session;
+    var self = context.getSelf();
+    this.later = code -> self.tell(new Step(code));
+    var system = context.getSystem();
+    this.requests =
+        new Requests(client, system.settings().config(), SchedulerTime.of(system), later, order);
   }
 
   /// @param session that of all locks; the first lock opens it
@@ -54,10 +62,12 @@ final class StoreActor {
 
   private Behavior<Object> serving() {
     return Behaviors.receive(Object.class)
-        .onMessage(Store.Get.class, this::get)
-        .onMessage(Store.Put.class, this::put)
-        .onMessage(Store.Delete.class, this::delete)
-        .onMessage(Store.Txn.class, this::txn)
+        .onMessage(Step.class, step -> run(step.code))
+        .onMessage(Store.Get.class, get -> run(() -> requests.add(get, get.key(), 0)))
+        .onMessage(
+            Store.Put.class, put -> run(() -> requests.add(put, put.key(), put.value().size())))
+        .onMessage(Store.Delete.class, delete -> run(() -> requests.add(delete, delete.key(), 0)))
+        .onMessage(Store.Txn.class, txn -> run(() -> requests.add(txn)))
         .onMessage(Store.Subscribe.class, this::subscribe)
         .onMessage(Store.Unsubscribe.class, this::unsubscribe)
         .onMessage(Store.Acquire.class, this::acquire)
@@ -66,80 +76,31 @@ final class StoreActor {
         .build();
   }
 
-  private Behavior<Object> get(Store.Get get) {
-    return reply(
-        () -> client.get(get.key()).thenApply(StoreActor::found),
-        cause -> new Store.Rejected(get, cause),
-        get.replyTo());
-  }
-
-  private static Store.GetReply found(RangeResponse read) {
-    return read.getKvsCount() == 0
-        ? new Store.NotFound()
-        : new Store.Found(read.getKvs(0).getValue(), read.getKvs(0).getModRevision());
-  }
-
-  private Behavior<Object> put(Store.Put put) {
-    return reply(
-        () ->
-            client
-                .put(put.key(), put.value())
-                .thenApply(done -> new Store.Written(done.getHeader().getRevision())),
-        cause -> failedWrite(put, cause),
-        put.replyTo());
-  }
-
-  private Behavior<Object> delete(Store.Delete delete) {
-    return reply(
-        () ->
-            client
-                .delete(delete.key())
-                .thenApply(done -> new Store.Written(done.getHeader().getRevision())),
-        cause -> failedWrite(delete, cause),
-        delete.replyTo());
-  }
-
-  private static Store.WriteReply failedWrite(Store.Command write, Throwable cause) {
-    return hadNoEffect(cause)
-        ? new Store.Rejected(write, cause)
-        : new Store.OutcomeUnknown(write, cause);
-  }
-
-  private Behavior<Object> txn(Store.Txn txn) {
-    return reply(
-        () -> client.txn(txn.request()).thenApply(Store.Committed::new),
-        cause ->
-            hadNoEffect(cause)
-                ? new Store.Rejected(txn, cause)
-                : new Store.OutcomeUnknown(txn, cause),
-        txn.replyTo());
-  }
-
-  /// A failure that the client does not name leaves the outcome open too.
-  static boolean hadNoEffect(Throwable failure) {
-    return failure instanceof EtcdException rejected
-        ? rejected.error() != EtcdError.RESPONSE_LOST
-        : failure instanceof ClientException
-            && !(failure instanceof ClientException.OutcomeUnknown);
-  }
-
-  /// One request that throws must not end the subscriptions and locks of all others.
-  private static <R> Behavior<Object> reply(
-      Supplier<CompletionStage<R>> request, Function<Throwable, R> failed, ActorRef<R> replyTo) {
-    CompletableFuture.completedStage(request)
-        .thenCompose(Supplier::get)
-        .exceptionally(failure -> failed.apply(Failures.cause(failure)))
-        .thenAccept(replyTo::tell);
+  private static Behavior<Object> run(Runnable step) {
+    step.run();
     return Behaviors.same();
   }
 
+  /// Runs a step when the earlier commands for these keys have their replies.
+  private void inOrder(List<KeyOrder.Use> uses, Runnable step) {
+    order.add(
+        uses,
+        end -> {
+          step.run();
+          later.execute(end);
+        });
+  }
+
   private Behavior<Object> subscribe(Store.Subscribe subscribe) {
-    childrenOf(subscribe.subscriber())
-        .subscriptions
-        .computeIfAbsent(
-            subscribe.prefix(),
-            prefix -> context.spawnAnonymous(Subscription.create(client, subscribe)))
-        .tell(new Subscription.Begin());
+    var child =
+        childrenOf(subscribe.subscriber())
+            .subscriptions
+            .computeIfAbsent(
+                subscribe.prefix(),
+                prefix -> context.spawnAnonymous(Subscription.create(client, subscribe)));
+    inOrder(
+        KeyOrder.Use.ofPrefix(subscribe.prefix(), false),
+        () -> child.tell(new Subscription.Begin()));
     return Behaviors.same();
   }
 
@@ -161,10 +122,12 @@ final class StoreActor {
     return Behaviors.same();
   }
 
+  /// The owner's earlier transactions that have its key as a condition still find that key.
   private Behavior<Object> release(Store.Release release) {
     var child = childrenOf(release.owner()).candidacies.remove(release.name());
     if (child != null) {
-      context.stop(child);
+      var keys = ByteString.copyFromUtf8(release.name() + "/");
+      inOrder(KeyOrder.Use.ofPrefix(keys, true), () -> context.stop(child));
     }
     return forgetIfUnserved(release.owner());
   }

@@ -112,7 +112,10 @@ final class Subscription {
 
   private Behavior<Message> failed(Failed failed) {
     if (failed.run == run) {
-      command.subscriber().tell(new Store.Rejected(command, failed.cause));
+      Replies.tell(
+          command.subscriber(),
+          Store.SubscriptionEvent.class,
+          new Store.Rejected(command, failed.cause));
     }
     return Behaviors.same();
   }
