@@ -81,7 +81,7 @@ groups:
         for: 10m
         labels: {severity: critical}
         annotations:
-          description: "Member {{ $labels.instance }} will soon reject writes. Compact, or increase --quota-backend-bytes."
+          description: "Member {{ $labels.instance }} rejects writes, or soon will. Compact, or increase --quota-backend-bytes."
       - alert: SampoRunawayPrefix
         expr: sampo_runaway_prefix_bytes{job=~".*(etcd|sampo).*", writer!=""} > 0
         labels: {severity: critical}
