@@ -9,6 +9,7 @@
   <root level="WARN">
     <appender-ref ref="STDERR"/>
   </root>
+  <logger name="org.apache.pekko.cluster.Cluster" level="INFO"/>
   <logger name="sample" level="INFO"/>
   <logger name="sampo" level="INFO"/>
 </configuration>

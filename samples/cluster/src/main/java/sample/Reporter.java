@@ -9,12 +9,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sampo.pekko.ask.Store;
 
-/// A cluster singleton that writes the address of its node into the store, every few seconds.
+/// A cluster singleton that tells the address of its node, and writes it into the store every few
+/// seconds.
 final class Reporter {
 
   private static final Logger LOG = LoggerFactory.getLogger(Reporter.class);
 
   sealed interface Message {}
+
+  record Locate(ActorRef<String> replyTo) implements Message {}
 
   private record Tick() implements Message {}
 
@@ -31,15 +34,18 @@ final class Reporter {
                   timers.startTimerWithFixedDelay(new Tick(), Duration.ofSeconds(2));
                   var replies = context.messageAdapter(Store.WriteReply.class, Replied::new);
                   var address = context.getSystem().address().hostPort();
-                  return reporting(store, new Store.Put("shop/reporter", address, replies));
+                  var report = new Store.Put("shop/reporter", address, replies);
+                  return reporting(address, store, report);
                 }));
   }
 
-  private static Behavior<Message> reporting(ActorRef<Store.Command> store, Store.Put report) {
+  private static Behavior<Message> reporting(
+      String address, ActorRef<Store.Command> store, Store.Put report) {
     return Behaviors.receive(Message.class)
         .onAnyMessage(
             message -> {
               switch (message) {
+                case Locate(var replyTo) -> replyTo.tell(address);
                 case Tick() -> store.tell(report);
                 case Replied(Store.Written _) -> {}
                 case Replied(var failure) -> LOG.warn("the report has failed: {}", failure);

@@ -1,16 +1,19 @@
 package sample;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.concurrent.CompletableFuture.completedStage;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -20,72 +23,78 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.ClusterSingleton;
 import org.apache.pekko.cluster.typed.SingletonActor;
-import sampo.cluster.LocalMember;
 import sampo.cluster.SampoCluster;
+import sampo.pekko.SampoHealthCheck;
 import sampo.pekko.ask.SampoStore;
-import sampo.pekko.ask.Store;
 
-/// A node of a Pekko cluster that needs no other service. Nodes 1 to 3 each run a member of Sampo,
-/// and further ones are only clients: `application.conf` says so.
+/// A node of a Pekko cluster that needs no other service. Three nodes each run a member of Sampo,
+/// and further ones are only clients: `application.conf` says which.
 ///
 /// - `POST /counters/ID` increments a sharded, durable counter.
-/// - `GET /reporter` tells where the singleton runs.
+/// - `GET /reporter` asks the singleton where it runs.
 /// - `GET /ready` succeeds when the next node can be restarted.
 public final class Shop {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
-  private Shop() {}
+  private final ActorSystem<?> node;
+  private final ActorRef<Reporter.Message> reporter;
+
+  Shop(ActorSystem<?> node) {
+    this.node = node;
+    ClusterSharding.get(node).init(Entity.of(Counter.TYPE, one -> new Counter(one.getEntityId())));
+    var singleton = SingletonActor.of(Reporter.create(SampoStore.get(node).ref()), "reporter");
+    this.reporter = ClusterSingleton.get(node).init(singleton);
+  }
 
   public static void main(String[] none) throws IOException {
     ActorSystem<Void> node = ActorSystem.create(Behaviors.empty(), "shop");
-    var store = SampoStore.get(node).ref();
-    ClusterSharding.get(node).init(Entity.of(Counter.TYPE, one -> new Counter(one.getEntityId())));
-    ClusterSingleton.get(node).init(SingletonActor.of(Reporter.create(store), "reporter"));
-
-    var member = SampoCluster.get(node).member();
-    // A node without its member would look healthy, while the next failure costs the quorum.
-    member.ifPresent(own -> own.whenStopped().whenComplete((_, _) -> node.terminate()));
-
-    var host = node.address().getHost().orElseThrow();
-    int port = node.settings().config().getInt("shop.http-port");
-    var http = HttpServer.create(new InetSocketAddress(host, port), 0);
-    http.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
-    http.createContext("/counters/", call -> respond(call, increment(node, call)));
-    http.createContext("/reporter", call -> respond(call, reporter(node)));
-    CompletionStage<?> serving =
-        member.<CompletionStage<?>>map(LocalMember::whenReady).orElse(completedStage(null));
-    http.createContext("/ready", call -> respond(call, serving.thenApply(_ -> requireUp(node))));
-    http.start();
+    // A node without its member must end, or the next failure costs the quorum.
+    SampoCluster.get(node)
+        .member()
+        .ifPresent(own -> own.whenStopped().whenComplete((_, _) -> node.terminate()));
+    new Shop(node).serve();
   }
 
-  private static CompletionStage<Long> increment(ActorSystem<?> node, HttpExchange call) {
-    var id = call.getRequestURI().getPath().substring("/counters/".length());
+  CompletionStage<Long> increment(String id) {
     return ClusterSharding.get(node)
         .entityRefFor(Counter.TYPE, id)
         .ask(Counter.Increment::new, TIMEOUT);
   }
 
-  private static CompletionStage<String> reporter(ActorSystem<?> node) {
-    CompletionStage<Store.GetReply> reply =
-        AskPattern.ask(
-            SampoStore.get(node).ref(),
-            replyTo -> new Store.Get("shop/reporter", replyTo),
-            TIMEOUT,
-            node.scheduler());
-    return reply.thenApply(
-        read ->
-            switch (read) {
-              case Store.Found found -> found.text();
-              case Store.NotFound() -> "nowhere yet";
-              case Store.Rejected(_, var cause) -> throw new CompletionException(cause);
-            });
+  CompletionStage<String> locateReporter() {
+    return AskPattern.ask(reporter, Reporter.Locate::new, TIMEOUT, node.scheduler());
   }
 
-  private static String requireUp(ActorSystem<?> node) {
+  private void serve() throws IOException {
+    var host = node.address().getHost().orElseThrow();
+    int port = node.settings().config().getInt("shop.http-port");
+    var store = new SampoHealthCheck(node.classicSystem());
+    var http = HttpServer.create(new InetSocketAddress(host, port), 0);
+    http.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
+    http.createContext("/counters/", call -> respond(call, increment(idOf(call))));
+    http.createContext("/reporter", call -> respond(call, locateReporter()));
+    http.createContext("/ready", call -> respond(call, store.get().thenApply(this::requireReady)));
+    http.start();
+    // Open requests get their responses before the node gives up its shards.
+    CoordinatedShutdown.get(node)
+        .addTask(
+            CoordinatedShutdown.PhaseServiceRequestsDone(),
+            "stop-http",
+            () -> CompletableFuture.runAsync(() -> http.stop(4)).thenApply(_ -> Done.done()));
+  }
+
+  private static String idOf(HttpExchange call) {
+    return call.getRequestURI().getPath().substring("/counters/".length());
+  }
+
+  private String requireReady(boolean storeServes) {
     var status = Cluster.get(node).selfMember().status();
     if (!status.equals(MemberStatus.up())) {
       throw new IllegalStateException("this node is not up in the Pekko cluster, but " + status);
+    }
+    if (!storeServes) {
+      throw new IllegalStateException("Sampo does not serve this node");
     }
     return "ready";
   }
