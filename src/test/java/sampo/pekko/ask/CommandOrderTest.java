@@ -207,6 +207,20 @@ final class CommandOrderTest {
   }
 
   @Test
+  void theConditionOfAPutHoldsAfterThePutBeforeIt() {
+    var first = holdPut("a", "0");
+    List.of("1", "2").forEach(value -> put("a", value));
+    var transactions = count(AskProtocol.Kind.TXN, 0, () -> {});
+    var plain = count(AskProtocol.Kind.PUT, 0, () -> {});
+
+    retry(first);
+
+    assertThat(revisionsOfPuts()).isSorted().doesNotHaveDuplicates();
+    assertThat(transactions).hasValue(2);
+    assertThat(plain).hasValue(0);
+  }
+
+  @Test
   void putsThatAreSentTogetherDoNotOvertakeOneThatIsRetried() {
     var gets = new ArrayList<CompletableFuture<Store.GetReply>>();
 

@@ -176,7 +176,7 @@ final class KeyQueue implements KeyOrder.Task {
     var write = PutRequest.newBuilder().setKey(key).setValue(put.value());
     var txn = TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestPut(write));
     if (expected == null) {
-      var read = RangeRequest.newBuilder().setKey(key);
+      var read = RangeRequest.newBuilder().setKey(key).setKeysOnly(true);
       txn.addSuccess(RequestOp.newBuilder().setRequestRange(read));
     } else {
       txn.addCompare(equal(Compare.CompareTarget.VERSION).setVersion(expected.getVersion()))
@@ -213,7 +213,8 @@ final class KeyQueue implements KeyOrder.Task {
       return;
     }
     if (expected == null && response != null) {
-      expected = response.getResponses(1).getResponseRange().getKvs(0);
+      var read = response.getResponses(1).getResponseRange().getKvs(0);
+      expected = read.toBuilder().setValue(sent.get(0).put.value()).build();
     } else {
       maxPuts = Math.min(MAX_PUTS, 2 * maxPuts);
     }
