@@ -76,6 +76,8 @@
         <artifactId>maven-jar-plugin</artifactId>
         <version>3.4.2</version>
         <configuration>
+          <!-- The class path in the manifest depends on the profile. -->
+          <forceCreation>true</forceCreation>
           <archive>
             <manifest>
               <mainClass>sample.Shop</mainClass>
@@ -91,4 +93,41 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- mvn -Pkubernetes package adds what kubernetes.conf uses: Cluster Bootstrap, and the routes for the probes. -->
+    <profile>
+      <id>kubernetes</id>
+      <!-- Pekko Management would bring older modules of Pekko, which rejects mixed versions. -->
+      <dependencyManagement>
+        <dependencies>
+          <dependency>
+            <groupId>org.apache.pekko</groupId>
+            <artifactId>pekko-bom_2.13</artifactId>
+            <version>1.7.0</version>
+            <type>pom</type>
+            <scope>import</scope>
+          </dependency>
+          <!-- The version with which Sampo is tested. Your application omits this entry and reference.conf. -->
+          <dependency>
+            <groupId>org.apache.pekko</groupId>
+            <artifactId>pekko-discovery_2.13</artifactId>
+            <version>1.1.3</version>
+          </dependency>
+        </dependencies>
+      </dependencyManagement>
+      <dependencies>
+        <dependency>
+          <groupId>org.apache.pekko</groupId>
+          <artifactId>pekko-management-cluster-bootstrap_2.13</artifactId>
+          <version>1.1.1</version>
+        </dependency>
+        <dependency>
+          <groupId>org.apache.pekko</groupId>
+          <artifactId>pekko-management-cluster-http_2.13</artifactId>
+          <version>1.1.1</version>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -28,7 +28,7 @@ enum Stage implements Order {
   SAMPLES(Tier.ALL, "the samples, and applications with other versions of libraries"),
   PACKAGES(Tier.RELEASE, "the archive, the Debian package and the image"),
   MANUAL(Tier.ALL, "one cluster from the package, through the procedures of the manual"),
-  KUBERNETES(Tier.RELEASE, "the chart and kubeadm on Kubernetes nodes");
+  KUBERNETES(Tier.RELEASE, "the chart, the cluster sample and kubeadm on Kubernetes nodes");
 
   /// Each tier includes those before it. A stage of `NONE` runs only when a run needs it.
   enum Tier {

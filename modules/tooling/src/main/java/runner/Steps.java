@@ -140,7 +140,7 @@ record Steps(Options options, Set<Stage> due) {
       return List.of(maven(Role.PREPARATION, "test-compile -Dfast"));
     }
     String goal =
-        due.contains(Stage.SAMPLES)
+        due.contains(Stage.SAMPLES) || due.contains(Stage.KUBERNETES)
             ? "deploy -DaltDeploymentRepository=tests::file:target/repository"
             : "verify";
     var maven = maven(Role.PREPARATION, goal + " -Dfast -DskipTests");

@@ -28,7 +28,7 @@ import sampo.pekko.SampoHealthCheck;
 import sampo.pekko.ask.SampoStore;
 
 /// A node of a Pekko cluster that needs no other service. Three nodes each run a member of Sampo,
-/// and further ones are only clients: `application.conf` says which.
+/// and further ones are only clients: `application.conf` or `kubernetes.conf` says which.
 ///
 /// - `POST /counters/ID` increments a sharded, durable counter.
 /// - `GET /reporter` asks the singleton where it runs.
