@@ -251,20 +251,33 @@ final class CommandOrderTest {
     assertThat(time.get(store.client.get("a")).getKvs(0).getVersion()).isEqualTo(19);
   }
 
-  @Test
-  void aPutIsNotWrittenAfterTheNextOneIfAnotherWriterHasTakenItsPlace() {
-    var first = holdPut("a", "0");
-    List.of("1", "2", "3").forEach(value -> put("a", value));
+  /// Puts four values. Just before the third is sent, another client writes the same.
+  private void putBesideAnotherWriter(String... values) {
+    var first = holdPut("a", values[0]);
+    List.of(values).subList(1, 4).forEach(value -> put("a", value));
     var foreign = SampoClient.create(store.system, store.settings);
     time.get(foreign.put("connected", ""));
-    count(AskProtocol.Kind.TXN, 2, () -> foreign.put("a", "2").toCompletableFuture().join());
-
+    count(AskProtocol.Kind.TXN, 2, () -> foreign.put("a", values[2]).toCompletableFuture().join());
     retry(first);
+  }
 
+  @Test
+  void aPutWhosePlaceAnotherWriterHasTakenIsNeitherAcknowledgedNorWrittenLate() {
+    putBesideAnotherWriter("0", "1", "2", "3");
+
+    assertThat(time.get(puts.remove(2))).isInstanceOf(Store.Rejected.class);
     var revisions = revisionsOfPuts();
-    assertThat(revisions.stream().map(this::valueAt)).containsExactly("0", "1", "2", "3");
+    assertThat(revisions.stream().map(this::valueAt)).containsExactly("0", "1", "3");
     assertThat(revisions).isSorted();
     assertThat(text(get("a"))).isEqualTo("3");
+  }
+
+  @Test
+  void writersOfTheSameValueAllWriteIt() {
+    putBesideAnotherWriter("on", "on", "on", "on");
+
+    assertThat(revisionsOfPuts()).isSorted().doesNotHaveDuplicates();
+    assertThat(time.get(store.client.get("a")).getKvs(0).getVersion()).isEqualTo(5);
   }
 
   @Test

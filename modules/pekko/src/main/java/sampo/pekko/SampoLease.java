@@ -44,8 +44,6 @@ import sampo.remoting.SchedulerTime;
 /// `LeaseUser` has what Pekko's resolver, singletons and shards need beyond that.
 public final class SampoLease extends Lease {
 
-  private static final Consumer<Optional<Throwable>> NO_CALLBACK = lost -> {};
-
   /// The callers that share one result, and that are told of one loss.
   private static final class Callers {
     /// A caller that polls with ever new callbacks must not fill the heap.
@@ -54,8 +52,8 @@ public final class SampoLease extends Lease {
     private final CompletableFuture<Boolean> result = new CompletableFuture<>();
     private final List<Consumer<Optional<Throwable>>> callbacks = new ArrayList<>();
 
-    void add(Consumer<Optional<Throwable>> lost) {
-      if (lost.equals(NO_CALLBACK) || callbacks.contains(lost)) {
+    void add(@Nullable Consumer<Optional<Throwable>> lost) {
+      if (lost == null || callbacks.contains(lost)) {
         return;
       }
       if (callbacks.size() == MOST) {
@@ -150,7 +148,7 @@ public final class SampoLease extends Lease {
 
   @Override
   public CompletionStage<Boolean> acquire() {
-    return acquire(NO_CALLBACK);
+    return request(null);
   }
 
   /// Tries to get the lease. While an attempt is in progress, further calls share its result.
@@ -162,6 +160,10 @@ public final class SampoLease extends Lease {
   ///   with a [LeaseException] if the owner is unknown
   @Override
   public CompletionStage<Boolean> acquire(Consumer<Optional<Throwable>> lost) {
+    return request(lost);
+  }
+
+  private CompletionStage<Boolean> request(@Nullable Consumer<Optional<Throwable>> lost) {
     var mine = new Callers();
     mine.add(lost);
     Attempt attempt;
@@ -179,7 +181,7 @@ public final class SampoLease extends Lease {
       isNew = acquiring == null;
       attempt = Objects.requireNonNullElseGet(acquiring, Attempt::new);
       if (attempt.isReleased) {
-        return attempt.ended.handle((released, failure) -> acquire(lost)).thenCompose(next -> next);
+        return attempt.ended.handle((released, failure) -> request(lost)).thenCompose(next -> next);
       }
       if (attempt.waiting != null) {
         attempt.waiting.add(lost);

@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import sampo.etcd.EtcdError;
@@ -33,8 +34,9 @@ import sampo.pekko.ask.Requests.Request;
 /// 4. The puts whose condition has failed, as after a write of another client, continue with step
 ///    2.
 ///
-/// Another client may happen to leave just the version and the value that a put expects. The failed
-/// puts before that one then count as written, and overwritten at once.
+/// Another client may happen to leave just the version and the value that a put expects, so that
+/// this one is applied although earlier ones have failed. Its revision then goes to the first of
+/// them with the same value. Those before that one have lost their place, and are rejected.
 final class KeyQueue implements KeyOrder.Task {
 
   /// The most puts of step 3. It leaves room for other keys in `sampo.client.max-in-flight`.
@@ -54,6 +56,17 @@ final class KeyQueue implements KeyOrder.Task {
     long revision() {
       var response = outcome.join().response();
       return response != null && response.getSucceeded() ? response.getHeader().getRevision() : 0;
+    }
+
+    /// The failure, if it leaves open whether the put is applied.
+    @Nullable Throwable doubt() {
+      var failure = outcome.join().failure();
+      return failure == null || Requests.hadNoEffect(failure) ? null : failure;
+    }
+
+    /// Whether the write of a put is as good as this one's own.
+    boolean canClaim(SentPut applied) {
+      return doubt() == null && put.value().equals(applied.put.value());
     }
   }
 
@@ -197,13 +210,15 @@ final class KeyQueue implements KeyOrder.Task {
         .setResult(Compare.CompareResult.EQUAL);
   }
 
-  /// Replies up to the last put that is applied.
+  /// Gives the revision of each applied put to one command.
   private void settle(List<SentPut> sent) {
     int replied = 0;
-    for (int i = 0; i < sent.size(); i++) {
-      long revision = sent.get(i).revision();
-      for (; revision > 0 && replied <= i; replied++) {
-        written(sent.get(replied), replied == i ? revision : revision - 1);
+    for (var applied : sent) {
+      if (applied.revision() > 0) {
+        for (; !sent.get(replied).canClaim(applied); replied++) {
+          overtaken(sent.get(replied));
+        }
+        written(sent.get(replied++), applied.revision());
       }
     }
     var response = sent.get(0).outcome.join().response();
@@ -226,17 +241,24 @@ final class KeyQueue implements KeyOrder.Task {
     reply(sent.gets, new Store.Found(sent.put.value(), revision));
   }
 
+  /// A later put is applied, so neither this one nor its gets can be sent again in their order.
+  private void overtaken(SentPut sent) {
+    var busy = EtcdError.TOO_MANY_REQUESTS.exception();
+    requests.fail(sent.request, Objects.requireNonNullElse(sent.doubt(), busy));
+    sent.gets.forEach(get -> requests.reject(get, busy));
+  }
+
   /// Step 4. A put that may have been applied is never sent again. After a rejection, the first
   /// command is sent alone, so that it fails only for a reason of its own.
   private void retry(List<SentPut> failed) {
     expected = null;
     var again = new ArrayList<Request>();
     for (var sent : failed) {
-      var failure = sent.outcome.join().failure();
-      if (failure == null || Requests.hadNoEffect(failure)) {
+      var doubt = sent.doubt();
+      if (doubt == null) {
         again.add(sent.request);
       } else {
-        requests.fail(sent.request, failure);
+        requests.fail(sent.request, doubt);
       }
       again.addAll(sent.gets);
     }
