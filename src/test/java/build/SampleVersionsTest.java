@@ -88,12 +88,15 @@ final class SampleVersionsTest {
     }
   }
 
-  /// The version of an artifact in the build. The modules of Pekko have one version, and those of
-  /// Sampo that of the build.
+  /// The version of an artifact in the build. The modules of Pekko have one version unless the build
+  /// names another, and those of Sampo have that of the build.
   private static String expected(String artifact) {
     String group = artifact.substring(0, artifact.indexOf(':'));
     return switch (group) {
-      case "org.apache.pekko" -> PROPERTIES.get("pekko.version");
+      case "org.apache.pekko" ->
+          artifact.contains(":pekko-management")
+              ? PROPERTIES.get("pekko.management.version")
+              : VERSIONS.getOrDefault(artifact, PROPERTIES.get("pekko.version"));
       case "sampo" -> VERSIONS.get("sampo:sampo-parent");
       default -> VERSIONS.get(artifact);
     };

@@ -90,7 +90,7 @@ final class GuideTextTest {
     var names =
         Pattern.compile(
             "sampo\\.(pekko\\.services|cluster\\.members)\\..*|pekko\\.cluster\\.sharding\\..*"
-                + "|.*\\.(user|password|cacert)");
+                + "|.*\\.(user|password|cacert)|.*-compatibility-check\\.(.*\\.)?sampo(\\..*)?");
     assertThat(paths(example)).isNotEmpty();
     for (String path : paths(example)) {
       // Pekko has defaults for all leases.
