@@ -37,6 +37,9 @@ updates:
       # These are the oldest versions that sampo.pekko works with.
       - dependency-name: "org.apache.pekko:pekko-discovery_*"
       - dependency-name: "org.apache.pekko:pekko-management*"
+      - dependency-name: "net.jqwik:*"
+      - dependency-name: "org.junit*"
+        update-types: ["version-update:semver-major"]
       # sampo.storage.NativeLibrary depends on the files in these jars.
       - dependency-name: "*:leveldbjni-all"
 

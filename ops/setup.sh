@@ -10,12 +10,12 @@
 own_tools=${XDG_DATA_HOME:-${HOME:-/nonexistent}/.local/share}/sampo/tools
 
 # mvnw has the same version. It cannot take the place of this download, which needs no unzip and has a mirror of its own.
-maven=apache-maven-3.9.11
-maven_sha512=bcfe4fe305c962ace56ac7b5fc7a08b87d5abd8b7e89027ab251069faebee516b0ded8961445d6d91ec1985dfe30f8153268843c89aa392733d1a3ec956c9978
+maven=apache-maven-3.10.3
+maven_sha512=7d3df2acfb4fd2a6e0e2bd19509e336484cc7c205e6c26bdba4cf5656a6513ee64d97e8de0350eb484b8e905c9b4b0058b9a14086293fed788599b593a3c16ff
 
 # Advice for users without a network.
 jdk_by_hand="install one (Debian: apt install openjdk-25-jdk-headless; anywhere: sdk install java 25-tem), or point JAVA_HOME at it"
-maven_by_hand="install it yourself (Debian: apt install maven)"
+maven_by_hand="install it yourself (sdk install maven)"
 
 # Downloads a file, or ends with the reason.
 #
@@ -107,12 +107,17 @@ install_jdk() {
   printf '%s\n' "$home"
 }
 
-# Prints the path of Maven. Downloads it if there is none.
+# Prints the path of Maven. Downloads it if there is none, or only one that is older than pom.xml requires.
 find_maven() {
-  if command -v mvn; then return; fi
+  local lack="Maven is not installed"
+  if command -v mvn >/dev/null; then
+    # Without a JDK in the PATH, Maven tells no version. Then the build checks it.
+    [[ $(mvn -B --version 2>/dev/null) =~ Apache\ Maven\ (3\.[0-9]\.[0-9]+) ]] || { command -v mvn && return; }
+    lack="Maven ${BASH_REMATCH[1]} is older than 3.10"
+  fi
   if [[ ! -x $own_tools/$maven/bin/mvn ]]; then
-    [[ ${SAMPO_SETUP:-on} != off ]] || die "Maven is not installed: $maven_by_hand"
-    say "Maven is not installed: downloading it to $own_tools/$maven (9 MB)"
+    [[ ${SAMPO_SETUP:-on} != off ]] || die "$lack: $maven_by_hand"
+    say "$lack: downloading ${maven##*-} to $own_tools/$maven (9 MB)"
     bring "$maven" "${SAMPO_MAVEN_URL:-https://archive.apache.org/dist/maven/maven-3/${maven##*-}/binaries/$maven-bin.tar.gz}" \
       sha512sum "$maven_sha512" "$maven_by_hand"
   fi

@@ -27,9 +27,15 @@ jobs:
         with:
           distribution: temurin
           java-version: "25"
+      - uses: actions/setup-node@v6
+        with:
+          node-version: "26"
+      - uses: actions/setup-python@v6
+        with:
+          python-version-file: .python-version
       - uses: actions/setup-go@v6
         with:
-          go-version-file: src/test/go/alerts/go.mod # the module that needs the newest Go
+          go-version-file: src/test/go/go.mod
           cache: false # root has a cache of its own
       # Only root gets the programs that tests use installed. If that fails, the skipped tests fail the job.
       - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" .ci/run --may-skip none

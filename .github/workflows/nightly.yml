@@ -22,9 +22,15 @@ jobs:
         with:
           distribution: temurin
           java-version: "25"
+      - uses: actions/setup-node@v6
+        with:
+          node-version: "26"
+      - uses: actions/setup-python@v6
+        with:
+          python-version-file: .python-version
       - uses: actions/setup-go@v6
         with:
-          go-version-file: src/test/go/alerts/go.mod # the module that needs the newest Go
+          go-version-file: src/test/go/go.mod
           cache: false # root has a cache of its own
       # It installs the S3 server of the tests.
       - uses: mamba-org/setup-micromamba@v2

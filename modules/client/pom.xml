@@ -132,7 +132,7 @@
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
         <configuration>
-          <protocVersion>${protobuf.oldest.version}</protocVersion>
+          <protoc>${protobuf.oldest.version}</protoc>
         </configuration>
         <!-- An execution keeps its sources when protoc changes, so each version has its own. -->
         <executions>

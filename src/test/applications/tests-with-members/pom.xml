@@ -43,7 +43,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.5.6</version>
+        <version>3.7.0</version>
         <configuration>
           <!-- The members must not look for a file that only the tests have. -->
           <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dconfig.resource=of-the-tests.conf</argLine>
