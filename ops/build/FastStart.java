@@ -353,10 +353,9 @@ final class FastStart {
   private boolean hasMethod(Type type, String name, Type method) {
     try {
       return Arrays.stream(Class.forName(type.getClassName(), false, program).getMethods())
-          .anyMatch(
-              known ->
-                  known.getName().equals(name)
-                      && Type.getMethodDescriptor(known).equals(method.getDescriptor()));
+          .anyMatch(known ->
+              known.getName().equals(name)
+                  && Type.getMethodDescriptor(known).equals(method.getDescriptor()));
     } catch (ClassNotFoundException | LinkageError unknown) {
       return true;
     }

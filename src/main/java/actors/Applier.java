@@ -152,12 +152,11 @@ public final class Applier extends ExtensibleBehavior<Message> {
 
   /// The behavior of an applier that continues after the last entry that `store` has applied.
   public static Behavior<Message> create(Store store, StateMachine machine, Listeners listeners) {
-    return Behaviors.setup(
-        context -> {
-          var applier = new Applier(context.getSelf(), store, machine, listeners);
-          applier.compactLater();
-          return applier;
-        });
+    return Behaviors.setup(context -> {
+      var applier = new Applier(context.getSelf(), store, machine, listeners);
+      applier.compactLater();
+      return applier;
+    });
   }
 
   @Override

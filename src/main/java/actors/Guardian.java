@@ -108,35 +108,33 @@ public final class Guardian {
 
   /// The behavior of the guardian.
   public static Behavior<Message> create(Identity identity, Context guardianContext) {
-    return Behaviors.setup(
-        context -> {
-          var raft =
-              context.spawn(
-                  FailTogether.part(
-                      "the Raft actor", Raft.Message.class, raft(identity, guardianContext)),
-                  RAFT_NAME,
-                  RAFT);
-          context.watch(raft);
-          // On the thread of the sockets, its greetings wake no other one.
-          context.watch(context.spawn(handshake(identity, guardianContext), Handshake.NAME, RAFT));
-          var joiner = ClusterJoiner.create(identity.addresses(), guardianContext.leader());
+    return Behaviors.setup(context -> {
+      var raft =
           context.spawn(
-              Behaviors.supervise(joiner).onFailure(SupervisorStrategy.restart()),
-              "cluster-joiner");
-          return Behaviors.receive(Message.class)
-              .onMessageEquals(Message.STOP, Behaviors::stopped)
-              .onSignal(
-                  ChildFailed.class,
-                  ended -> stop(context.getSelf(), guardianContext, ended.getCause()))
-              .onSignal(
-                  Terminated.class,
-                  _ ->
-                      stop(
-                          context.getSelf(),
-                          guardianContext,
-                          new IllegalStateException("an actor of the member ended")))
-              .build();
-        });
+              FailTogether.part(
+                  "the Raft actor", Raft.Message.class, raft(identity, guardianContext)),
+              RAFT_NAME,
+              RAFT);
+      context.watch(raft);
+      // On the thread of the sockets, its greetings wake no other one.
+      context.watch(context.spawn(handshake(identity, guardianContext), Handshake.NAME, RAFT));
+      var joiner = ClusterJoiner.create(identity.addresses(), guardianContext.leader());
+      context.spawn(
+          Behaviors.supervise(joiner).onFailure(SupervisorStrategy.restart()), "cluster-joiner");
+      return Behaviors.receive(Message.class)
+          .onMessageEquals(Message.STOP, Behaviors::stopped)
+          .onSignal(
+              ChildFailed.class,
+              ended -> stop(context.getSelf(), guardianContext, ended.getCause()))
+          .onSignal(
+              Terminated.class,
+              _ ->
+                  stop(
+                      context.getSelf(),
+                      guardianContext,
+                      new IllegalStateException("an actor of the member ended")))
+          .build();
+    });
   }
 
   private static Behavior<Message> stop(
@@ -156,26 +154,25 @@ public final class Guardian {
   }
 
   private static Behavior<Raft.Message> raft(Identity identity, Context guardianContext) {
-    return Behaviors.setup(
-        context -> {
-          var peers = peers(context, identity, guardianContext.listeners().sending());
-          var applier = applier(context, guardianContext);
-          guardianContext.started().accept(new Started(context.getSelf(), applier));
-          return Recovering.create(
-              new RaftContext(
-                  identity.self(),
-                  identity.membership(),
-                  identity.raft(),
-                  peers,
-                  journal(context, identity, peers, guardianContext),
-                  applier,
-                  guardianContext.fetchSnapshot(),
-                  identity.dice(),
-                  proposal -> ProposalGate.stamp(proposal, WallClock.SYSTEM.read()),
-                  guardianContext.listeners().raft(),
-                  identity.bootstrap(),
-                  identity.addresses().fence()));
-        });
+    return Behaviors.setup(context -> {
+      var peers = peers(context, identity, guardianContext.listeners().sending());
+      var applier = applier(context, guardianContext);
+      guardianContext.started().accept(new Started(context.getSelf(), applier));
+      return Recovering.create(
+          new RaftContext(
+              identity.self(),
+              identity.membership(),
+              identity.raft(),
+              peers,
+              journal(context, identity, peers, guardianContext),
+              applier,
+              guardianContext.fetchSnapshot(),
+              identity.dice(),
+              proposal -> ProposalGate.stamp(proposal, WallClock.SYSTEM.read()),
+              guardianContext.listeners().raft(),
+              identity.bootstrap(),
+              identity.addresses().fence()));
+    });
   }
 
   /// The Raft actors of all members, this one included. Messages to others are dropped.

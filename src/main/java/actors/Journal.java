@@ -108,49 +108,45 @@ public final class Journal {
       ActorRef<Raft.Message> raft,
       Peers<Raft.Rpc> peers,
       ActorRef<JournalStore.Message> store) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers ->
-                    new Journal(context.getSelf(), raft, peers, store, timers, settings).idle()));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(
+            timers -> new Journal(context.getSelf(), raft, peers, store, timers, settings).idle()));
   }
 
   private Behavior<Message> idle() {
-    return Behaviors.receiveMessage(
-        message ->
-            switch (message) {
-              case Write write -> {
-                waiting.add(write);
-                yield writeNext();
-              }
-              case Read read -> onRead(read);
-              case Compact compact -> onCompact(compact);
-              case EntriesFound found -> onFound(found);
-              case Stored _, Overdue _ -> Behaviors.unhandled();
-            });
+    return Behaviors.receiveMessage(message ->
+        switch (message) {
+          case Write write -> {
+            waiting.add(write);
+            yield writeNext();
+          }
+          case Read read -> onRead(read);
+          case Compact compact -> onCompact(compact);
+          case EntriesFound found -> onFound(found);
+          case Stored _, Overdue _ -> Behaviors.unhandled();
+        });
   }
 
   private Behavior<Message> writing(Write inFlight) {
-    return Behaviors.receiveMessage(
-        message ->
-            switch (message) {
-              case Write write -> {
-                waiting.add(write);
-                yield Behaviors.same();
-              }
-              case Read read -> onRead(read);
-              case Compact compact -> onCompact(compact);
-              case EntriesFound found -> onFound(found);
-              case Stored _ -> {
-                timers.cancel(Overdue.WRITE);
-                noteStall(false);
-                yield onStored(inFlight);
-              }
-              case Overdue _ -> {
-                noteStall(true);
-                yield Behaviors.same();
-              }
-            });
+    return Behaviors.receiveMessage(message ->
+        switch (message) {
+          case Write write -> {
+            waiting.add(write);
+            yield Behaviors.same();
+          }
+          case Read read -> onRead(read);
+          case Compact compact -> onCompact(compact);
+          case EntriesFound found -> onFound(found);
+          case Stored _ -> {
+            timers.cancel(Overdue.WRITE);
+            noteStall(false);
+            yield onStored(inFlight);
+          }
+          case Overdue _ -> {
+            noteStall(true);
+            yield Behaviors.same();
+          }
+        });
   }
 
   private void noteStall(boolean lasts) {

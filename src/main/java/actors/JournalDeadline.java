@@ -38,13 +38,10 @@ final class JournalDeadline {
   /// The behavior of the child actor.
   Behavior<?> watch() {
     var interval = Duration.ofNanos(timeoutNanos / CHECKS_PER_TIMEOUT);
-    return Behaviors.<Message>withTimers(
-        timers -> {
-          timers.startTimerWithFixedDelay(Message.CHECK, interval);
-          return Behaviors.receive(Message.class)
-              .onMessageEquals(Message.CHECK, this::check)
-              .build();
-        });
+    return Behaviors.<Message>withTimers(timers -> {
+      timers.startTimerWithFixedDelay(Message.CHECK, interval);
+      return Behaviors.receive(Message.class).onMessageEquals(Message.CHECK, this::check).build();
+    });
   }
 
   private Behavior<Message> check() {

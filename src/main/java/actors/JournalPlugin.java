@@ -197,16 +197,15 @@ public final class JournalPlugin extends AsyncWriteJournal {
 
   @Override
   public Future<Void> doAsyncDeleteMessagesTo(String log, long to) {
-    deletions.execute(
-        () -> {
-          try {
-            events().deleteUpTo(to);
-          } catch (RuntimeException failed) {
-            LOGGER.warn(
-                "old entries could not be deleted from the journal: {}",
-                IoFailure.explain(folder, failed));
-          }
-        });
+    deletions.execute(() -> {
+      try {
+        events().deleteUpTo(to);
+      } catch (RuntimeException failed) {
+        LOGGER.warn(
+            "old entries could not be deleted from the journal: {}",
+            IoFailure.explain(folder, failed));
+      }
+    });
     return Futures.successful(null);
   }
 

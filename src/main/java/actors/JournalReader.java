@@ -99,13 +99,12 @@ final class JournalReader {
   }
 
   private Behavior<Message> idle() {
-    return Behaviors.receiveMessage(
-        message ->
-            switch (message) {
-              case Fetch fetch -> new Reading(fetch).requestMore();
-              case Delete delete -> delete(delete);
-              case Replayed _, Deleted _ -> Behaviors.unhandled();
-            });
+    return Behaviors.receiveMessage(message ->
+        switch (message) {
+          case Fetch fetch -> new Reading(fetch).requestMore();
+          case Delete delete -> delete(delete);
+          case Replayed _, Deleted _ -> Behaviors.unhandled();
+        });
   }
 
   private Behavior<Message> delete(Delete delete) {
@@ -113,16 +112,15 @@ final class JournalReader {
         new JournalProtocol.DeleteMessagesTo(
             JournalStore.PERSISTENCE_ID, delete.lastNumber(), self),
         self);
-    return Behaviors.receiveMessage(
-        message ->
-            switch (message) {
-              case Fetch _, Delete _ -> {
-                waiting.stash(message);
-                yield Behaviors.same();
-              }
-              case Deleted _ -> waiting.unstash(idle(), 1, next -> next);
-              case Replayed _ -> Behaviors.unhandled();
-            });
+    return Behaviors.receiveMessage(message ->
+        switch (message) {
+          case Fetch _, Delete _ -> {
+            waiting.stash(message);
+            yield Behaviors.same();
+          }
+          case Deleted _ -> waiting.unstash(idle(), 1, next -> next);
+          case Replayed _ -> Behaviors.unhandled();
+        });
   }
 
   /// The [Fetch] that is served now.

@@ -173,22 +173,21 @@ public final class JournalStore
   /// The behavior of this actor. It fails with [JournalDamaged] if the files are damaged.
   public static Behavior<Message> create(
       JournalSettings settings, Applied applied, ActorRef<Raft.Message> raft, Listener listener) {
-    return Behaviors.setup(
-        context -> {
-          Directories.create(settings.directory());
-          var volumes = new Volumes(settings.directory());
-          JournalFiles.check(volumes.newestLogs());
-          long first = volumes.own().keySet().stream().findFirst().orElse(1L);
-          var store = new JournalStore(context, settings, first, applied, raft, listener);
-          context.watch(store.reader);
-          if (settings.writeTimeout().isPositive()) {
-            context.watch(context.spawn(store.deadline.watch().unsafeCast(), "deadline"));
-          }
-          // The plugin stops when it cannot open its files. Without this watch, recovery would
-          // only fail after its timeout.
-          context.watch(Adapter.toTyped(JournalReader.plugin(context.getSystem())));
-          return store.unpublished();
-        });
+    return Behaviors.setup(context -> {
+      Directories.create(settings.directory());
+      var volumes = new Volumes(settings.directory());
+      JournalFiles.check(volumes.newestLogs());
+      long first = volumes.own().keySet().stream().findFirst().orElse(1L);
+      var store = new JournalStore(context, settings, first, applied, raft, listener);
+      context.watch(store.reader);
+      if (settings.writeTimeout().isPositive()) {
+        context.watch(context.spawn(store.deadline.watch().unsafeCast(), "deadline"));
+      }
+      // The plugin stops when it cannot open its files. Without this watch, recovery would
+      // only fail after its timeout.
+      context.watch(Adapter.toTyped(JournalReader.plugin(context.getSystem())));
+      return store.unpublished();
+    });
   }
 
   /// This behavior, but without publishing each event to the event stream, which has no subscribers
@@ -282,11 +281,10 @@ public final class JournalStore
     deadline.start();
     return Effect()
         .persist(event)
-        .thenRun(
-            () -> {
-              deadline.end();
-              whenDurable.run();
-            });
+        .thenRun(() -> {
+          deadline.end();
+          whenDurable.run();
+        });
   }
 
   private Effect<JournalEvent, JournalIndex> onRead(JournalIndex index, Read read) {

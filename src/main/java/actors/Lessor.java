@@ -114,12 +114,11 @@ public final class Lessor extends AbstractMatchingBehavior<Message> {
   /// @param state creates the state, given a function that sends a message to this actor
   public static Behavior<Message> create(Function<Consumer<Message>, LessorState> state) {
     Behavior<Message> lessor =
-        Behaviors.withTimers(
-            timers -> {
-              timers.startTimerWithFixedDelay(Timer.TICK, TICK);
-              return Behaviors.setup(
-                  context -> new Lessor(context, state.apply(context.getSelf()::tell), timers));
-            });
+        Behaviors.withTimers(timers -> {
+          timers.startTimerWithFixedDelay(Timer.TICK, TICK);
+          return Behaviors.setup(
+              context -> new Lessor(context, state.apply(context.getSelf()::tell), timers));
+        });
     return Behaviors.supervise(lessor).onFailure(SupervisorStrategy.restart());
   }
 

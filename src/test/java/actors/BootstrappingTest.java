@@ -225,9 +225,8 @@ final class BootstrappingTest {
     member.tell(rpc);
 
     assertThat(member.sent())
-        .allMatch(
-            sent ->
-                sent.message() instanceof Raft.IsBootstrappedReply reply && !reply.bootstrapped());
+        .allMatch(sent ->
+            sent.message() instanceof Raft.IsBootstrappedReply reply && !reply.bootstrapped());
     assertThat(member.journal()).isEmpty();
     assertThat(member.role()).isEqualTo("bootstrapping");
   }

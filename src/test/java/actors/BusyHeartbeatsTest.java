@@ -40,11 +40,10 @@ final class BusyHeartbeatsTest {
 
   private List<Boolean> intervals(int count, Runnable each) {
     return IntStream.range(0, count)
-        .mapToObj(
-            _ -> {
-              each.run();
-              return beats();
-            })
+        .mapToObj(_ -> {
+          each.run();
+          return beats();
+        })
         .toList();
   }
 

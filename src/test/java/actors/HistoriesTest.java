@@ -168,11 +168,10 @@ final class HistoriesTest {
   /// Members 2 and 3 begin a history, without member 1.
   private Node beginHistory() {
     Stream.of(cluster.start(2, Disk.EMPTY), cluster.start(3, Disk.EMPTY))
-        .forEach(
-            node -> {
-              cluster.settle();
-              node.fire(Raft.BootstrapTimer.ANSWER_TIMEOUT);
-            });
+        .forEach(node -> {
+          cluster.settle();
+          node.fire(Raft.BootstrapTimer.ANSWER_TIMEOUT);
+        });
     return cluster.elect(3);
   }
 

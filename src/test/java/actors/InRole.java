@@ -13,25 +13,22 @@ import sampo.raft.HardState;
 /// A member in a role, in [#TERM], with a log of terms 1 1 2 up to [#LAST].
 enum InRole {
   FOLLOWER_WITHOUT_LEADER(() -> TestMember.restarted(3, new HardState(InRole.TERM, null), 1, 1, 2)),
-  FOLLOWER(
-      () -> {
-        var member = FOLLOWER_WITHOUT_LEADER.make.get();
-        member.tell(new Raft.Committed(C, InRole.TERM, 0));
-        return member;
-      }),
-  PRE_CANDIDATE(
-      () -> {
-        var member = FOLLOWER_WITHOUT_LEADER.make.get();
-        member.fire(ElectionTimer.ELECTION_TIMEOUT);
-        return member;
-      }),
-  CANDIDATE(
-      () -> {
-        var member = TestMember.restarted(3, new HardState(InRole.TERM - 1, null), 1, 1, 2);
-        member.stand();
-        member.flush();
-        return member;
-      }),
+  FOLLOWER(() -> {
+    var member = FOLLOWER_WITHOUT_LEADER.make.get();
+    member.tell(new Raft.Committed(C, InRole.TERM, 0));
+    return member;
+  }),
+  PRE_CANDIDATE(() -> {
+    var member = FOLLOWER_WITHOUT_LEADER.make.get();
+    member.fire(ElectionTimer.ELECTION_TIMEOUT);
+    return member;
+  }),
+  CANDIDATE(() -> {
+    var member = TestMember.restarted(3, new HardState(InRole.TERM - 1, null), 1, 1, 2);
+    member.stand();
+    member.flush();
+    return member;
+  }),
   LEADER(() -> TestMember.leader(3, InRole.TERM, 1, 1, 2));
 
   /// The current term of every member.

@@ -53,34 +53,31 @@ final class JournalBench {
     var settings = JournalSettings.of(config);
     system =
         ActorSystem.create(
-            Behaviors.setup(
-                context -> {
-                  ActorRef<Raft.Message> receiver =
-                      context.spawn(
-                          Behaviors.receiveMessage(
-                              message -> {
-                                if (message instanceof Raft.Recovered) {
-                                  raft.add(message);
-                                }
-                                return Behaviors.same();
-                              }),
-                          "raft",
-                          RAFT);
-                  var store =
-                      context.spawn(
-                          JournalStore.create(
-                              settings,
-                              new JournalStore.Applied(new EntryId(lastApplied, 0), false, null),
-                              receiver,
-                              JournalStore.Listener.NONE),
-                          "store",
-                          RAFT);
-                  Peers<Raft.Rpc> peers = (to, message) -> delivered.release();
-                  journal.complete(
-                      context.spawn(
-                          Journal.create(settings, receiver, peers, store), "journal", RAFT));
-                  return Behaviors.empty();
-                }),
+            Behaviors.setup(context -> {
+              ActorRef<Raft.Message> receiver =
+                  context.spawn(
+                      Behaviors.receiveMessage(message -> {
+                        if (message instanceof Raft.Recovered) {
+                          raft.add(message);
+                        }
+                        return Behaviors.same();
+                      }),
+                      "raft",
+                      RAFT);
+              var store =
+                  context.spawn(
+                      JournalStore.create(
+                          settings,
+                          new JournalStore.Applied(new EntryId(lastApplied, 0), false, null),
+                          receiver,
+                          JournalStore.Listener.NONE),
+                      "store",
+                      RAFT);
+              Peers<Raft.Rpc> peers = (to, message) -> delivered.release();
+              journal.complete(
+                  context.spawn(Journal.create(settings, receiver, peers, store), "journal", RAFT));
+              return Behaviors.empty();
+            }),
             "bench",
             config);
   }

@@ -157,9 +157,8 @@ final class JournalFailureTest {
             TestInbox.create().getRef().unsafeUpcast(),
             new DBException("Corruption: block checksum mismatch"));
     assertThatThrownBy(() -> FailTogether.onSignal(failed))
-        .satisfies(
-            failure ->
-                assertThat(JournalFailure.explain(failure)).startsWith("the journal is damaged"));
+        .satisfies(failure ->
+            assertThat(JournalFailure.explain(failure)).startsWith("the journal is damaged"));
   }
 
   /// A member that has lost its log begins a new one, and gives up what the old one holds.
@@ -184,10 +183,9 @@ final class JournalFailureTest {
   void anErrorIsAFailureOfItsPart() {
     var error = new StackOverflowError();
     var failing =
-        Behaviors.<String>receiveMessage(
-            _ -> {
-              throw error;
-            });
+        Behaviors.<String>receiveMessage(_ -> {
+          throw error;
+        });
     var part = BehaviorTestKit.create(FailTogether.part("the applier", String.class, failing));
     assertThatThrownBy(() -> part.run("entries"))
         .isInstanceOf(FailTogether.PartFailure.class)

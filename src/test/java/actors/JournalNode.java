@@ -105,24 +105,23 @@ public final class JournalNode implements AutoCloseable {
   /// Starts the store and reports why it has stopped, as [Guardian] does.
   private Behavior<Void> guardian(
       JournalStore.Applied applied, ActorRef<ActorRef<JournalStore.Message>> started) {
-    return Behaviors.setup(
-        context -> {
-          var child =
-              context.spawn(
-                  JournalStore.create(settings, applied, raft.getRef(), JournalStore.Listener.NONE),
-                  "journal-store",
-                  DispatcherSelector.fromConfig("sampo.dispatchers.raft"));
-          context.watch(child);
-          started.tell(child);
-          return Behaviors.receive(Void.class)
-              .onSignal(
-                  ChildFailed.class,
-                  failed -> {
-                    failure.getRef().tell(JournalFailure.explain(failed.getCause()));
-                    return Behaviors.stopped();
-                  })
-              .build();
-        });
+    return Behaviors.setup(context -> {
+      var child =
+          context.spawn(
+              JournalStore.create(settings, applied, raft.getRef(), JournalStore.Listener.NONE),
+              "journal-store",
+              DispatcherSelector.fromConfig("sampo.dispatchers.raft"));
+      context.watch(child);
+      started.tell(child);
+      return Behaviors.receive(Void.class)
+          .onSignal(
+              ChildFailed.class,
+              failed -> {
+                failure.getRef().tell(JournalFailure.explain(failed.getCause()));
+                return Behaviors.stopped();
+              })
+          .build();
+    });
   }
 
   public Raft.Recovered recovered() {

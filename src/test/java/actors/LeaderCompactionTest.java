@@ -105,12 +105,11 @@ final class LeaderCompactionTest {
 
     assertThat(member.sentTo(B))
         .first()
-        .satisfies(
-            rpc -> {
-              var append = (Raft.AppendEntries) rpc;
-              assertThat(append.previous()).isEqualTo(new EntryId(11, 3));
-              assertThat(append.entries().getFirst().id()).isEqualTo(new EntryId(12, 4));
-            });
+        .satisfies(rpc -> {
+          var append = (Raft.AppendEntries) rpc;
+          assertThat(append.previous()).isEqualTo(new EntryId(11, 3));
+          assertThat(append.entries().getFirst().id()).isEqualTo(new EntryId(12, 4));
+        });
     beat(member);
     assertThat(offers(member)).isEmpty();
   }

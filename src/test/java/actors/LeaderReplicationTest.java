@@ -58,11 +58,10 @@ final class LeaderReplicationTest {
 
     assertThat(appended())
         .singleElement()
-        .satisfies(
-            rpc -> {
-              assertThat(rpc.previous()).isEqualTo(new EntryId(3, 2));
-              assertThat(rpc.entries().getFirst()).isEqualTo(entries(4, 2).getFirst());
-            });
+        .satisfies(rpc -> {
+          assertThat(rpc.previous()).isEqualTo(new EntryId(3, 2));
+          assertThat(rpc.entries().getFirst()).isEqualTo(entries(4, 2).getFirst());
+        });
   }
 
   // "the leader can decrement nextIndex to bypass all of the conflicting entries in that term"
@@ -82,11 +81,10 @@ final class LeaderReplicationTest {
 
     assertThat(appended())
         .singleElement()
-        .satisfies(
-            rpc -> {
-              assertThat(rpc.previous()).isEqualTo(EntryId.ZERO);
-              assertThat(rpc.entries()).isEqualTo(entries(1, 1, 1));
-            });
+        .satisfies(rpc -> {
+          assertThat(rpc.previous()).isEqualTo(EntryId.ZERO);
+          assertThat(rpc.entries()).isEqualTo(entries(1, 1, 1));
+        });
   }
 
   @Test
@@ -127,10 +125,8 @@ final class LeaderReplicationTest {
     accept(2);
 
     assertThat(appended())
-        .allSatisfy(
-            rpc ->
-                assertThat(rpc.entries().stream().mapToInt(Entry::size).sum())
-                    .isLessThanOrEqualTo(70));
+        .allSatisfy(rpc ->
+            assertThat(rpc.entries().stream().mapToInt(Entry::size).sum()).isLessThanOrEqualTo(70));
   }
 
   /// Otherwise writes on a long link would wait for a second round trip.

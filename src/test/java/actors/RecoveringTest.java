@@ -97,11 +97,10 @@ final class RecoveringTest {
   void keepsWhatItsClientsWantUntilALeaderIsHeard() {
     var taken = new AtomicInteger();
     member.tell(
-        new Raft.Propose(
-            () -> {
-              taken.incrementAndGet();
-              return () -> List.of(ByteString.copyFromUtf8("put"));
-            }));
+        new Raft.Propose(() -> {
+          taken.incrementAndGet();
+          return () -> List.of(ByteString.copyFromUtf8("put"));
+        }));
     member.tell(TestReads.read("get"));
     member.tell(nothing());
     assertThat(taken).hasValue(0);

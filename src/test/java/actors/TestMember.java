@@ -254,12 +254,11 @@ final class TestMember {
   /// A message that brings proposals. Only the first take returns them.
   static Raft.Propose propose(ByteString... proposals) {
     var waiting = new ArrayList<>(List.of(proposals));
-    return new Raft.Propose(
-        () -> {
-          var taken = List.copyOf(waiting);
-          waiting.clear();
-          return () -> taken;
-        });
+    return new Raft.Propose(() -> {
+      var taken = List.copyOf(waiting);
+      waiting.clear();
+      return () -> taken;
+    });
   }
 
   // -- driving the member

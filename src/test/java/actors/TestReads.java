@@ -13,19 +13,18 @@ record TestReads(String name) implements ReadBatch {
 
   /// A message whose reads another message has taken already.
   static Raft.Read nothing() {
-    return new Raft.Read(
-        () ->
-            new ReadBatch() {
-              @Override
-              public boolean isEmpty() {
-                return true;
-              }
+    return new Raft.Read(() ->
+        new ReadBatch() {
+          @Override
+          public boolean isEmpty() {
+            return true;
+          }
 
-              @Override
-              public void serve() {
-                throw new AssertionError("nothing to serve");
-              }
-            });
+          @Override
+          public void serve() {
+            throw new AssertionError("nothing to serve");
+          }
+        });
   }
 
   /// The order to the applier to serve these reads at `index`.

@@ -341,10 +341,9 @@ final class ImportRulesTest {
   @Test
   void subpackagesImportOnlyFromLayersBelow() {
     assertThat(
-            importsThat(
-                i ->
-                    topLevel(i.from()).equals(topLevel(i.to()))
-                        && SUBPACKAGES.forbids(i.from(), i.to())))
+            importsThat(i ->
+                topLevel(i.from()).equals(topLevel(i.to()))
+                    && SUBPACKAGES.forbids(i.from(), i.to())))
         .isEmpty();
   }
 
@@ -358,23 +357,20 @@ final class ImportRulesTest {
 
   @Test
   void privatePackagesAreImportedOnlyByTheirOwners() {
-    PRIVATE.forEach(
-        (name, owners) ->
-            assertThat(
-                    importsThat(
-                        i ->
-                            PackageMatchers.of(name).test(i.to())
-                                && !PackageMatchers.of(owners).test(i.from())))
-                .isEmpty());
+    PRIVATE.forEach((name, owners) ->
+        assertThat(
+                importsThat(i ->
+                    PackageMatchers.of(name).test(i.to())
+                        && !PackageMatchers.of(owners).test(i.from())))
+            .isEmpty());
   }
 
   @Test
   void onlySomePackagesUsePekko() {
     assertThat(
-            importsThat(
-                i ->
-                    i.to().startsWith("org.apache.pekko")
-                        && !PackageMatchers.of(WITH_PEKKO).test(i.from())))
+            importsThat(i ->
+                i.to().startsWith("org.apache.pekko")
+                    && !PackageMatchers.of(WITH_PEKKO).test(i.from())))
         .isEmpty();
   }
 

@@ -104,13 +104,12 @@ final class InterceptorRulesTest {
     return accesses(classes)
         .filter(InterceptorRulesTest::isRequest)
         .filter(access -> !isDeferred(access) || !intercepts(access.getOrigin()))
-        .map(
-            access ->
-                "%s.%s: %s"
-                    .formatted(
-                        access.getOriginOwner().getSimpleName(),
-                        access.getOrigin().getName(),
-                        access.getName()))
+        .map(access ->
+            "%s.%s: %s"
+                .formatted(
+                    access.getOriginOwner().getSimpleName(),
+                    access.getOrigin().getName(),
+                    access.getName()))
         .toList();
   }
 

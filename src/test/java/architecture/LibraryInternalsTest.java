@@ -117,10 +117,9 @@ final class LibraryInternalsTest {
         .map(LibraryInternalsTest::text)
         .filter(text -> !text.contains("Assumptions"))
         .map(text -> classOf(test, text))
-        .anyMatch(
-            type ->
-                findAnnotatedMethods(type, Testable.class, HierarchyTraversalMode.TOP_DOWN).stream()
-                    .anyMatch(method -> areOfGate(tagsOf(type, method))));
+        .anyMatch(type ->
+            findAnnotatedMethods(type, Testable.class, HierarchyTraversalMode.TOP_DOWN).stream()
+                .anyMatch(method -> areOfGate(tagsOf(type, method))));
   }
 
   private static List<String> tagsOf(Class<?> type, Method method) {

@@ -84,12 +84,16 @@ final class LintTest {
     var lint = run(modules, tool("eslint"), "--config=" + TOOLS.resolve("eslint.config.js"));
     assertThat(lint.out()).as(lint.err()).contains("planted.js", "no-unused-vars", " 1 problem ");
     var forBrowsers = modules.stream().filter(file -> !file.startsWith(CLIENTS)).toList();
-    var forNode = modules.stream().filter(file -> file.startsWith(CLIENTS) || file.equals(planted));
-    var node = " --module preserve --types node --baseUrl %1$s --typeRoots %1$s/@types";
+    // The type checker finds packages only above the file that imports them.
+    var forNode = new ArrayList<>(List.of(planted));
+    for (Path file : modules.stream().filter(module -> module.startsWith(CLIENTS)).toList()) {
+      forNode.add(plant(file.getFileName().toString(), Files.readString(file)));
+    }
+    var node = " --module preserve --types node --typeRoots %1$s/@types";
     for (var errors :
         List.of(
             typeErrors(forBrowsers, ""),
-            typeErrors(forNode.toList(), node.formatted(TOOLS.resolve("node_modules"))))) {
+            typeErrors(forNode, node.formatted(TOOLS.resolve("node_modules"))))) {
       assertThat(errors).singleElement().asString().contains("planted.js", "TS2339");
     }
   }

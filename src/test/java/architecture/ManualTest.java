@@ -121,12 +121,11 @@ final class ManualTest {
     return Files.exists(file)
         && sections
             .flatMap(Stream::ofNullable)
-            .allMatch(
-                section ->
-                    HEADING
-                        .matcher(prose(file))
-                        .results()
-                        .anyMatch(heading -> anchor(heading.group(1)).equals(anchor(section))));
+            .allMatch(section ->
+                HEADING
+                    .matcher(prose(file))
+                    .results()
+                    .anyMatch(heading -> anchor(heading.group(1)).equals(anchor(section))));
   }
 
   /// The anchor that GitHub gives a heading.

@@ -217,10 +217,9 @@ final class Tidy {
         && call.getMethodSelect() instanceof MemberSelectTree select
         && COMPARISON.matcher(select.getIdentifier()).matches()
         && Stream.concat(Stream.of(select.getExpression()), call.getArguments().stream())
-            .anyMatch(
-                each ->
-                    isProse(each)
-                        || (sentences.contains(each.toString()) && !nameOf(call).equals("equals")));
+            .anyMatch(each ->
+                isProse(each)
+                    || (sentences.contains(each.toString()) && !nameOf(call).equals("equals")));
   }
 
   private static boolean isText(VariableTree variable, Predicate<Tree> hasText) {

@@ -84,10 +84,9 @@ final class TidyTest {
   void nothingDecidesByTheTextOfAFailure() {
     assertThat(
             main.stream()
-                .filter(
-                    source ->
-                        READERS_OF_FOREIGN_TEXTS.stream()
-                            .noneMatch(name -> source.path().endsWith(name + ".java")))
+                .filter(source ->
+                    READERS_OF_FOREIGN_TEXTS.stream()
+                        .noneMatch(name -> source.path().endsWith(name + ".java")))
                 .flatMap(source -> Tidy.decisionsFromProse(source).stream()))
         .isEmpty();
   }
@@ -113,9 +112,8 @@ final class TidyTest {
   void testsWithProcessesHaveTheirTag() {
     assertThat(
             test.stream()
-                .filter(
-                    source ->
-                        source.path().toString().matches(".*/java/(process|attack)/\\w+Test.java"))
+                .filter(source ->
+                    source.path().toString().matches(".*/java/(process|attack)/\\w+Test.java"))
                 .filter(source -> !source.text().contains("@Tag(\"process\")")))
         .isEmpty();
   }

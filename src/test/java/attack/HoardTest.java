@@ -117,10 +117,9 @@ final class HoardTest {
       connection.close();
     }
     Awaitility.await("the return of their memory")
-        .untilAsserted(
-            () ->
-                assertThat(Scrape.of(member).values("sampo_client_memory_bytes").values())
-                    .singleElement()
-                    .matches(bytes -> bytes < VALUE_BYTES));
+        .untilAsserted(() ->
+            assertThat(Scrape.of(member).values("sampo_client_memory_bytes").values())
+                .singleElement()
+                .matches(bytes -> bytes < VALUE_BYTES));
   }
 }

@@ -44,11 +44,10 @@ final class IndexMemoryTest {
   private static TxnRequest puts(int client) {
     List<RequestOp> all =
         IntStream.range(0, KEYS)
-            .mapToObj(
-                i ->
-                    PutRequest.newBuilder()
-                        .setKey(Bytes.of("k" + client + "/" + i))
-                        .setValue(ByteString.copyFrom(new byte[1])))
+            .mapToObj(i ->
+                PutRequest.newBuilder()
+                    .setKey(Bytes.of("k" + client + "/" + i))
+                    .setValue(ByteString.copyFrom(new byte[1])))
             .map(put -> RequestOp.newBuilder().setRequestPut(put).build())
             .toList();
     return TxnRequest.newBuilder().addAllSuccess(all).build();

@@ -49,15 +49,13 @@ final class LaggingMemberTest {
 
   private static void write(List<Member> members) {
     IntStream.range(0, CLIENTS)
-        .mapToObj(
-            client ->
-                Thread.startVirtualThread(
-                    () -> {
-                      Member member = members.get(client % members.size());
-                      for (int i = client; i < WRITES; i += CLIENTS) {
-                        assertThat(member.kv(Member.TIMEOUT).put(put(i)).hasHeader()).isTrue();
-                      }
-                    }))
+        .mapToObj(client ->
+            Thread.startVirtualThread(() -> {
+              Member member = members.get(client % members.size());
+              for (int i = client; i < WRITES; i += CLIENTS) {
+                assertThat(member.kv(Member.TIMEOUT).put(put(i)).hasHeader()).isTrue();
+              }
+            }))
         .toList()
         .forEach(LaggingMemberTest::join);
   }

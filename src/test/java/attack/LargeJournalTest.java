@@ -47,12 +47,11 @@ final class LargeJournalTest {
   private static void write(Member member) {
     IntStream.range(0, CLIENTS)
         .parallel()
-        .forEach(
-            client -> {
-              for (int i = client; i < JOURNAL_MIB; i += CLIENTS) {
-                assertThat(member.kv(Member.TIMEOUT).put(put(i)).hasHeader()).isTrue();
-              }
-            });
+        .forEach(client -> {
+          for (int i = client; i < JOURNAL_MIB; i += CLIENTS) {
+            assertThat(member.kv(Member.TIMEOUT).put(put(i)).hasHeader()).isTrue();
+          }
+        });
   }
 
   @Test

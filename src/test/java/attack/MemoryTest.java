@@ -110,10 +110,9 @@ final class MemoryTest {
     var member = cluster.member(0);
     var unfinished = IntStream.range(0, 100).mapToObj(_ -> unfinishedPut(member)).toList();
     await()
-        .until(
-            () ->
-                Scrape.of(member).values("sampo_").get("sampo_client_connections{}")
-                    > unfinished.size());
+        .until(() ->
+            Scrape.of(member).values("sampo_").get("sampo_client_connections{}")
+                > unfinished.size());
     for (int i = 0; i < 3; i++) {
       var done = member.kv(Member.TIMEOUT).put(put("beside", VALUE_BYTES));
       assertThat(done.getHeader().getRevision()).isPositive();

@@ -125,10 +125,9 @@ final class OversizedIndexTest {
   private void importWarns(String source) {
     var target = start(flags("target").with("-Dsampo.store.index-memory=1MiB"));
     target.awaitServing();
-    assertThatThrownBy(
-            () ->
-                Commands.run(
-                    "import", "--once", "--from=" + source, "--endpoints=" + target.endpoint()))
+    assertThatThrownBy(() ->
+            Commands.run(
+                "import", "--once", "--from=" + source, "--endpoints=" + target.endpoint()))
         .hasMessageMatching(
             "(?s).*warning: " + NEED + "when its index has 1 MiB.*space exceeded.*");
     target.kill();

@@ -45,11 +45,10 @@ final class PeerConnectionsTest {
 
   private static void awaitEnded(Member member, int connections) {
     Awaitility.await("%s has ended %d connections".formatted(member, connections))
-        .until(
-            () ->
-                Scrape.of(member).values("sampo_peer_refused_messages_total").entrySet().stream()
-                    .filter(entry -> entry.getKey().contains("connection"))
-                    .anyMatch(entry -> entry.getValue() >= connections));
+        .until(() ->
+            Scrape.of(member).values("sampo_peer_refused_messages_total").entrySet().stream()
+                .filter(entry -> entry.getKey().contains("connection"))
+                .anyMatch(entry -> entry.getValue() >= connections));
   }
 
   /// Without a limit, the member would run out of file descriptors, and log each attempt to accept.

@@ -54,10 +54,9 @@ final class SampleVersionsTest {
   private static String resolve(String text) {
     return Pattern.compile("\\$\\{([\\w.]+)}")
         .matcher(text)
-        .replaceAll(
-            found ->
-                Matcher.quoteReplacement(
-                    PROPERTIES.getOrDefault(found.group(1), found.group().toString())));
+        .replaceAll(found ->
+            Matcher.quoteReplacement(
+                PROPERTIES.getOrDefault(found.group(1), found.group().toString())));
   }
 
   private static Stream<Map.Entry<String, String>> artifacts(
@@ -65,11 +64,10 @@ final class SampleVersionsTest {
     return ARTIFACT
         .matcher(pom)
         .results()
-        .map(
-            found ->
-                Map.entry(
-                    found.group(1) + ":" + resolved.apply(found.group(2)),
-                    resolved.apply(found.group(3))));
+        .map(found ->
+            Map.entry(
+                found.group(1) + ":" + resolved.apply(found.group(2)),
+                resolved.apply(found.group(3))));
   }
 
   static Stream<Path> samples() {
@@ -88,8 +86,8 @@ final class SampleVersionsTest {
     }
   }
 
-  /// The version of an artifact in the build. The modules of Pekko have one version unless the build
-  /// names another, and those of Sampo have that of the build.
+  /// The version of an artifact in the build. The modules of Pekko have one version unless the
+  /// build names another, and those of Sampo have that of the build.
   private static String expected(String artifact) {
     String group = artifact.substring(0, artifact.indexOf(':'));
     return switch (group) {
@@ -121,11 +119,10 @@ final class SampleVersionsTest {
         artifacts(text.substring(text.indexOf("<properties>")), UnaryOperator.identity()).toList();
     assertThat(used).isNotEmpty();
     assertThat(used)
-        .allSatisfy(
-            artifact ->
-                assertThat(artifact.getValue())
-                    .as("%s in %s", artifact.getKey(), pom)
-                    .isEqualTo(expected(artifact.getKey())));
+        .allSatisfy(artifact ->
+            assertThat(artifact.getValue())
+                .as("%s in %s", artifact.getKey(), pom)
+                .isEqualTo(expected(artifact.getKey())));
     assertThat(text)
         .containsAnyOf(
             "<maven.compiler.release>%s<".formatted(PROPERTIES.get("maven.compiler.release")),

@@ -44,13 +44,12 @@ public final class LeaseTakesItsKeys implements Checker {
     }
     revision = now;
     news.revisions().forEach(revisionEvents -> apply(revisionEvents, store.appliedIndex()));
-    leaseOf.forEach(
-        (key, lease) -> {
-          if (!leases.isAliveAt(lease, store.appliedIndex())) {
-            throw Property.LEASE_TAKES_ITS_KEYS.violation(
-                key.toStringUtf8() + " outlives lease " + lease + " at " + now);
-          }
-        });
+    leaseOf.forEach((key, lease) -> {
+      if (!leases.isAliveAt(lease, store.appliedIndex())) {
+        throw Property.LEASE_TAKES_ITS_KEYS.violation(
+            key.toStringUtf8() + " outlives lease " + lease + " at " + now);
+      }
+    });
   }
 
   private void apply(RevisionEvents revisionEvents, long index) {

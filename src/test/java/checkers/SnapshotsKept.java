@@ -30,14 +30,13 @@ public final class SnapshotsKept {
   /// The Raft actor has sent a message to the journal.
   public void sends(MemberId member, Journal.Message message) {
     if (message instanceof Journal.Compact compact) {
-      inUse.forEach(
-          (peer, index) -> {
-            if (compact.upTo() > index) {
-              throw Property.SNAPSHOTS_KEPT.violation(
-                  "%s compacts its log up to %d, but %s installs a snapshot up to %d"
-                      .formatted(member, compact.upTo(), peer, index));
-            }
-          });
+      inUse.forEach((peer, index) -> {
+        if (compact.upTo() > index) {
+          throw Property.SNAPSHOTS_KEPT.violation(
+              "%s compacts its log up to %d, but %s installs a snapshot up to %d"
+                  .formatted(member, compact.upTo(), peer, index));
+        }
+      });
     }
   }
 }

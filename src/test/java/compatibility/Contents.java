@@ -113,12 +113,11 @@ final class Contents {
       before.keySet().stream()
           .filter(key -> !now.containsKey(key))
           .forEach(key -> lines.add("  - " + key));
-      now.forEach(
-          (key, value) -> {
-            if (!value.equals(before.get(key))) {
-              lines.add("  + %s = %s".formatted(key, value));
-            }
-          });
+      now.forEach((key, value) -> {
+        if (!value.equals(before.get(key))) {
+          lines.add("  + %s = %s".formatted(key, value));
+        }
+      });
       before.clear();
       before.putAll(now);
     }
@@ -137,10 +136,9 @@ final class Contents {
     leases.leaseLeases(LeaseLeasesRequest.getDefaultInstance()).getLeasesList().stream()
         .map(lease -> LeaseTimeToLiveRequest.newBuilder().setID(lease.getID()).setKeys(true))
         .map(request -> leases.leaseTimeToLive(request.build()))
-        .map(
-            lease ->
-                "lease %d of %d s: %s"
-                    .formatted(lease.getID(), lease.getGrantedTTL(), texts(lease.getKeysList())))
+        .map(lease ->
+            "lease %d of %d s: %s"
+                .formatted(lease.getID(), lease.getGrantedTTL(), texts(lease.getKeysList())))
         .sorted()
         .forEach(lines::add);
   }
@@ -180,14 +178,13 @@ final class Contents {
   private void addMembers() {
     var members = ClusterGrpc.newBlockingStub(member);
     members.memberList(MemberListRequest.getDefaultInstance()).getMembersList().stream()
-        .map(
-            each ->
-                "member %s %s at %s%s"
-                    .formatted(
-                        Long.toHexString(each.getID()),
-                        each.getName(),
-                        each.getPeerURLsList(),
-                        each.getIsLearner() ? ", a learner" : ""))
+        .map(each ->
+            "member %s %s at %s%s"
+                .formatted(
+                    Long.toHexString(each.getID()),
+                    each.getName(),
+                    each.getPeerURLsList(),
+                    each.getIsLearner() ? ", a learner" : ""))
         .sorted()
         .forEach(lines::add);
     MaintenanceGrpc.newBlockingStub(member)

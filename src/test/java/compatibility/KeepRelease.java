@@ -308,18 +308,17 @@ final class KeepRelease {
             AuthRoleGrantPermissionRequest.newBuilder().setName("reader").setPerm(right).build());
     assertThat(granted.hasHeader()).isTrue();
     Map.of("root", "root", "ann", "reader", "cert", "reader")
-        .forEach(
-            (name, role) -> {
-              var user = AuthUserAddRequest.newBuilder().setName(name);
-              if (name.equals("cert")) {
-                user.setOptions(UserAddOptions.newBuilder().setNoPassword(true));
-              } else {
-                user.setPassword(Contents.PASSWORD);
-              }
-              assertThat(auth.userAdd(user.build()).hasHeader()).isTrue();
-              var grant = AuthUserGrantRoleRequest.newBuilder().setUser(name).setRole(role);
-              assertThat(auth.userGrantRole(grant.build()).hasHeader()).isTrue();
-            });
+        .forEach((name, role) -> {
+          var user = AuthUserAddRequest.newBuilder().setName(name);
+          if (name.equals("cert")) {
+            user.setOptions(UserAddOptions.newBuilder().setNoPassword(true));
+          } else {
+            user.setPassword(Contents.PASSWORD);
+          }
+          assertThat(auth.userAdd(user.build()).hasHeader()).isTrue();
+          var grant = AuthUserGrantRoleRequest.newBuilder().setUser(name).setRole(role);
+          assertThat(auth.userGrantRole(grant.build()).hasHeader()).isTrue();
+        });
   }
 
   @ParameterizedTest

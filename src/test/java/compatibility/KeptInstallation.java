@@ -168,10 +168,9 @@ record KeptInstallation(Path directory) {
   List<String> termMarks() {
     try (var backend = new StoreFiles(store()).open(ApplicationConf.load())) {
       return Store.open(backend, StoreLimits.defaults()).termMarks().all().stream()
-          .map(
-              mark ->
-                  "term %d begins at %d, after term %d, with the id %x"
-                      .formatted(mark.term(), mark.index(), mark.previousTerm(), mark.id()))
+          .map(mark ->
+              "term %d begins at %d, after term %d, with the id %x"
+                  .formatted(mark.term(), mark.index(), mark.previousTerm(), mark.id()))
           .toList();
     }
   }

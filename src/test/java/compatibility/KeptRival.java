@@ -33,15 +33,14 @@ record KeptRival(Path directory) {
   List<String> marks() throws IOException {
     try (var location = Location.parse(saved().toString()).open(Encryption.NONE)) {
       return GivenUpMark.list(location).stream()
-          .map(
-              mark ->
-                  "timeline %x of cluster %x up to index %d and time %d, for epoch %x"
-                      .formatted(
-                          mark.timeline(),
-                          mark.clusterId(),
-                          mark.index(),
-                          mark.millis(),
-                          mark.keeper()))
+          .map(mark ->
+              "timeline %x of cluster %x up to index %d and time %d, for epoch %x"
+                  .formatted(
+                      mark.timeline(),
+                      mark.clusterId(),
+                      mark.index(),
+                      mark.millis(),
+                      mark.keeper()))
           .toList();
     }
   }

@@ -121,11 +121,10 @@ final class VersionsTest {
                 post("/v3/maintenance/status"),
                 command("get a -w json"),
                 command("endpoint status -w json")))
-        .allSatisfy(
-            json ->
-                assertThat(json)
-                    .contains("raft_term")
-                    .doesNotContain("leader_id", SampoVersion.CURRENT));
+        .allSatisfy(json ->
+            assertThat(json)
+                .contains("raft_term")
+                .doesNotContain("leader_id", SampoVersion.CURRENT));
   }
 
   @Test

@@ -135,13 +135,12 @@ final class Comparison {
 
   private Optional<Difference> explain(Step step, Answer expected, Answer actual) {
     return differences.stream()
-        .filter(
-            difference ->
-                twoEtcds
-                    ? difference.isNondeterministic()
-                        && (difference.explains(step, expected, actual)
-                            || difference.explains(step, actual, expected))
-                    : difference.explains(step, expected, actual))
+        .filter(difference ->
+            twoEtcds
+                ? difference.isNondeterministic()
+                    && (difference.explains(step, expected, actual)
+                        || difference.explains(step, actual, expected))
+                : difference.explains(step, expected, actual))
         .findFirst();
   }
 

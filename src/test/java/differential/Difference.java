@@ -450,14 +450,12 @@ enum Difference {
   private static boolean rangeBeforePut(TxnRequest txn) {
     return Stream.of(txn.getSuccessList(), txn.getFailureList())
         .map(branch -> branch.stream().flatMap(Difference::leaves).toList())
-        .anyMatch(
-            leaves ->
-                leaves.stream()
-                    .dropWhile(op -> op.getRequestRange().getRevision() == 0)
-                    .map(RequestOp::getRequestPut)
-                    .anyMatch(
-                        put ->
-                            put.getLease() != 0 || put.getIgnoreValue() || put.getIgnoreLease()));
+        .anyMatch(leaves ->
+            leaves.stream()
+                .dropWhile(op -> op.getRequestRange().getRevision() == 0)
+                .map(RequestOp::getRequestPut)
+                .anyMatch(
+                    put -> put.getLease() != 0 || put.getIgnoreValue() || put.getIgnoreLease()));
   }
 
   private static Stream<RequestOp> leaves(RequestOp op) {

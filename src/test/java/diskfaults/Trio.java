@@ -62,10 +62,9 @@ final class Trio {
         .atMost(Member.TIMEOUT)
         .pollInSameThread()
         .pollDelay(Duration.ZERO)
-        .until(
-            () -> {
-              keys = first.put(keys, end - keys);
-              return keys == end;
-            });
+        .until(() -> {
+          keys = first.put(keys, end - keys);
+          return keys == end;
+        });
   }
 }

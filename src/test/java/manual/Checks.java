@@ -69,14 +69,13 @@ final class Checks {
 
   private static Set<String> listed(String output) {
     return elements(Writer.response(output), "members")
-        .map(
-            one ->
-                "%s %s %s %b"
-                    .formatted(
-                        one.has("name") ? one.get("name").getAsString() : "",
-                        one.get("peerURLs"),
-                        one.get("clientURLs"),
-                        one.has("isLearner")))
+        .map(one ->
+            "%s %s %s %b"
+                .formatted(
+                    one.has("name") ? one.get("name").getAsString() : "",
+                    one.get("peerURLs"),
+                    one.get("clientURLs"),
+                    one.has("isLearner")))
         .collect(toSet());
   }
 

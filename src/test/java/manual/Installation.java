@@ -134,11 +134,10 @@ final class Installation {
     site.shell().await("sampo doctor --production | grep -E '^(WARNING|CRITICAL).*backup'");
     site.onEach(
         "cd /mnt/backups && ! findmnt $PWD && ! ls -A | grep . && [[ $(stat -c %a .) == 0 ]]");
-    site.withoutRestarts(
-        () -> {
-          site.onEach(disk);
-          site.check();
-        });
+    site.withoutRestarts(() -> {
+      site.onEach(disk);
+      site.check();
+    });
     moveBackups(site, "s3://backups/production");
     site.onEach("umount /mnt/backups && : >/etc/fstab && rm -r /srv/disk");
   }

@@ -58,13 +58,12 @@ final class Maintenance {
   private static void loseAdmin(Site site) {
     site.shell().run("cp -rT cluster/admin /tmp/stolen && rm -r cluster");
     site.shell().run("unset ${!ETCDCTL_*} ${!AWS_*} ${!SAMPO_BACKUP*}; " + Operator.TIMEOUTS);
-    site.withoutRestarts(
-        () -> {
-          site.operator().follow(LOST.only(1));
-          site.writer().paused(() -> site.shell().run("cp cluster/admin/ca.pem " + Writer.FILES));
-          handOut(site, LOST.only(2));
-          handOut(site, LOST.only(3));
-        });
+    site.withoutRestarts(() -> {
+      site.operator().follow(LOST.only(1));
+      site.writer().paused(() -> site.shell().run("cp cluster/admin/ca.pem " + Writer.FILES));
+      handOut(site, LOST.only(2));
+      handOut(site, LOST.only(3));
+    });
     rejectsTheOldRoot(site);
   }
 

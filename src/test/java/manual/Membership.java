@@ -105,9 +105,7 @@ final class Membership {
     return text ->
         network
             .matcher(text)
-            .replaceAll(
-                found ->
-                    Matcher.quoteReplacement(found.group(1))
-                        + (found.group(2).equals("0") ? 1 : 0));
+            .replaceAll(found ->
+                Matcher.quoteReplacement(found.group(1)) + (found.group(2).equals("0") ? 1 : 0));
   }
 }

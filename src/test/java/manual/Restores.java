@@ -39,15 +39,14 @@ final class Restores {
   private static void rehearse(Site site) {
     site.awaitArchived(1);
     site.writer()
-        .paused(
-            () -> {
-              saveFile(site);
-              site.operator().follow(ALL);
-              site.shell().await("etcdctl put rehearsal '' && sampo doctor --production");
-              site.shell().run("for n in {1..100}; do etcdctl put rehearsal $n; done >/dev/null");
-              site.shell().run("sampo snapshot now");
-              site.operator().follow(BY_COMMAND);
-            });
+        .paused(() -> {
+          saveFile(site);
+          site.operator().follow(ALL);
+          site.shell().await("etcdctl put rehearsal '' && sampo doctor --production");
+          site.shell().run("for n in {1..100}; do etcdctl put rehearsal $n; done >/dev/null");
+          site.shell().run("sampo snapshot now");
+          site.operator().follow(BY_COMMAND);
+        });
     site.check();
     loseAllUnattended(site);
     site.writer().awaitWrite();

@@ -47,12 +47,11 @@ record Site(Machines machines, Ledger ledger, Writer writer, Operator operator) 
   /// @return those writes
   List<Ledger.Write> whileAllHaveTheWrites(List<Integer> members, Runnable action) {
     var state = new ArrayList<Ledger.Write>();
-    writer.paused(
-        () -> {
-          withChecks(checks -> members.forEach(checks::hasTheWrites));
-          state.addAll(ledger.state());
-          action.run();
-        });
+    writer.paused(() -> {
+      withChecks(checks -> members.forEach(checks::hasTheWrites));
+      state.addAll(ledger.state());
+      action.run();
+    });
     return state;
   }
 
@@ -66,11 +65,10 @@ record Site(Machines machines, Ledger ledger, Writer writer, Operator operator) 
   void checkWithoutDoctor(List<Integer> voters, List<Integer> learners) {
     var all = Stream.concat(voters.stream(), learners.stream()).toList();
     writer.use(machines.endpoints(all));
-    withChecks(
-        checks -> {
-          checks.members(voters, learners);
-          checks.writes(all);
-        });
+    withChecks(checks -> {
+      checks.members(voters, learners);
+      checks.writes(all);
+    });
   }
 
   /// A new shell has nothing that the operator has set.

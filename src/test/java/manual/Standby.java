@@ -70,14 +70,13 @@ final class Standby {
   }
 
   private static void bringBack(Site site) {
-    site.withoutDowntime(
-        () -> {
-          for (int machine : FIRST_MACHINES) {
-            site.machines().boot(List.of(machine));
-            site.operator().follow(RETURN.only(1), Operator.swap(1, machine));
-          }
-          site.operator().follow(RETURN.only(2));
-        });
+    site.withoutDowntime(() -> {
+      for (int machine : FIRST_MACHINES) {
+        site.machines().boot(List.of(machine));
+        site.operator().follow(RETURN.only(1), Operator.swap(1, machine));
+      }
+      site.operator().follow(RETURN.only(2));
+    });
     site.checkWithoutDoctor(BOTH_SITES, List.of());
     Membership.removeTheFourth(site);
     site.machines().discard(STANDBY);

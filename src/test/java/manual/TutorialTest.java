@@ -115,12 +115,11 @@ final class TutorialTest {
 
   private void anotherMemberIsElected(Status old) {
     paste();
-    pasteUntil(
-        output -> {
-          assertThat(statuses(output)).map(Status::endpoint).doesNotContain(old.endpoint());
-          assertThat(leader(output).term()).isGreaterThan(old.term());
-          assertThat(leader(output).index()).isGreaterThan(old.index());
-        });
+    pasteUntil(output -> {
+      assertThat(statuses(output)).map(Status::endpoint).doesNotContain(old.endpoint());
+      assertThat(leader(output).term()).isGreaterThan(old.term());
+      assertThat(leader(output).index()).isGreaterThan(old.index());
+    });
   }
 
   private void aCommitNeedsAQuorum() {
@@ -136,16 +135,15 @@ final class TutorialTest {
     assertThat(restart).contains("serves at " + old.endpoint());
     long recovered = Long.parseLong(restart.replaceFirst("(?s).* up to (\\d+)/\\d+", "$1"));
     assertThat(recovered).isGreaterThanOrEqualTo(old.applied());
-    pasteUntil(
-        output -> {
-          Status leader = leader(output);
-          assertThat(leader.endpoint()).isNotEqualTo(old.endpoint());
-          assertThat(leader.index()).isGreaterThan(recovered);
-          assertThat(statuses(output))
-              .hasSize(3)
-              .flatMap(Status::index, Status::applied)
-              .containsOnly(leader.index());
-        });
+    pasteUntil(output -> {
+      Status leader = leader(output);
+      assertThat(leader.endpoint()).isNotEqualTo(old.endpoint());
+      assertThat(leader.index()).isGreaterThan(recovered);
+      assertThat(statuses(output))
+          .hasSize(3)
+          .flatMap(Status::index, Status::applied)
+          .containsOnly(leader.index());
+    });
     // With this option, bash prints the words of each command.
     shell.run("exec 4>words; BASH_XTRACEFD=4; set -x");
     pasteUntil(read -> assertThat(read).isEqualTo("two\nwritten by two"));
@@ -203,14 +201,13 @@ final class TutorialTest {
     return STATUS
         .matcher(output)
         .results()
-        .map(
-            line ->
-                new Status(
-                    line.group(1),
-                    Boolean.parseBoolean(line.group(2)),
-                    Long.parseLong(line.group(3)),
-                    Long.parseLong(line.group(4)),
-                    Long.parseLong(line.group(5))))
+        .map(line ->
+            new Status(
+                line.group(1),
+                Boolean.parseBoolean(line.group(2)),
+                Long.parseLong(line.group(3)),
+                Long.parseLong(line.group(4)),
+                Long.parseLong(line.group(5))))
         .toList();
   }
 

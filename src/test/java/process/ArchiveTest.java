@@ -81,10 +81,8 @@ final class ArchiveTest {
   private static void awaitStatus(String... expected) {
     Awaitility.await()
         .pollInterval(Duration.ofSeconds(1))
-        .untilAsserted(
-            () ->
-                assertThat(Commands.run("snapshot", "status", SAVED.toString()))
-                    .contains(expected));
+        .untilAsserted(() ->
+            assertThat(Commands.run("snapshot", "status", SAVED.toString())).contains(expected));
   }
 
   @AfterAll

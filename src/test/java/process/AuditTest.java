@@ -199,18 +199,17 @@ final class AuditTest {
         .filter(line -> !line.contains("\"health\""))
         .map(line -> JsonParser.parseString(line).getAsJsonObject())
         .peek(line -> assertThat(line.get("client").getAsString()).matches(".+:\\d+"))
-        .map(
-            line ->
-                "'%s' %s %s"
-                    .formatted(
-                        line.get("user").getAsString(),
-                        line.get("request").getAsString(),
-                        text(line, "keys")
-                            + text(line, "target")
-                            + text(line, "detail")
-                            + number(line, "revision")
-                            + number(line, "count")
-                            + line.get("result").getAsString()))
+        .map(line ->
+            "'%s' %s %s"
+                .formatted(
+                    line.get("user").getAsString(),
+                    line.get("request").getAsString(),
+                    text(line, "keys")
+                        + text(line, "target")
+                        + text(line, "detail")
+                        + number(line, "revision")
+                        + number(line, "count")
+                        + line.get("result").getAsString()))
         .toList();
   }
 

@@ -78,14 +78,12 @@ final class BrokenDiskTest {
     Member member = start(stalling);
     try (var _ = stalling.stall()) {
       Awaitility.await("the client port is closed")
-          .untilAsserted(
-              () -> {
-                put(member);
-                assertThatThrownBy(
-                        () -> new Socket("127.0.0.1", member.flags().clientPort()).close())
-                    .as("%s", member.log())
-                    .isInstanceOf(ConnectException.class);
-              });
+          .untilAsserted(() -> {
+            put(member);
+            assertThatThrownBy(() -> new Socket("127.0.0.1", member.flags().clientPort()).close())
+                .as("%s", member.log())
+                .isInstanceOf(ConnectException.class);
+          });
       Awaitility.await("the reason")
           .untilAsserted(() -> assertThat(member.log()).anyMatch(line -> line.matches(TOO_LONG)));
     }
@@ -115,10 +113,9 @@ final class BrokenDiskTest {
       awaitLine(member, "a write to the store is not complete");
       // On a busy machine, that line may be one of the first run.
       Awaitility.await("the metric")
-          .untilAsserted(
-              () ->
-                  assertThat(Scrape.of(member).values("sampo_disk_"))
-                      .containsEntry("sampo_disk_stalled{}", 1.0));
+          .untilAsserted(() ->
+              assertThat(Scrape.of(member).values("sampo_disk_"))
+                  .containsEntry("sampo_disk_stalled{}", 1.0));
     }
     awaitLine(member, "the write to the store is complete");
   }
@@ -133,11 +130,10 @@ final class BrokenDiskTest {
     Member member = start(failing);
     failing.fail();
     Awaitility.await("a write fails")
-        .until(
-            () -> {
-              put(member);
-              return !member.isRunning();
-            });
+        .until(() -> {
+          put(member);
+          return !member.isRunning();
+        });
     assertThat(member.awaitExit()).isEqualTo(1);
     assertThat(member.log())
         .anyMatch(line -> line.contains("m1 stops: the disk of the journal fails"));

@@ -58,11 +58,10 @@ final class ClientLimitsTest {
 
       channels.forEach(ManagedChannel::shutdownNow);
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(member.sampo("doctor"))
-                      .contains("(single-member)")
-                      .doesNotContain("(connections)"));
+          .untilAsserted(() ->
+              assertThat(member.sampo("doctor"))
+                  .contains("(single-member)")
+                  .doesNotContain("(connections)"));
     } finally {
       channels.forEach(ManagedChannel::shutdownNow);
     }

@@ -78,18 +78,16 @@ final class EtcdctlMaintenanceTest {
             .getAsString();
     await()
         .ignoreExceptions()
-        .untilAsserted(
-            () -> {
-              var hashes = new HashSet<Long>();
-              var all =
-                  new Etcdctl(cluster.endpoints()).json("endpoint", "hashkv", "--rev=" + revision);
-              for (JsonElement each : all.getAsJsonArray()) {
-                hashes.add(
-                    each.getAsJsonObject().getAsJsonObject("HashKV").get("hash").getAsLong());
-              }
-              assertThat(all.getAsJsonArray()).hasSize(3);
-              assertThat(hashes).hasSize(1);
-            });
+        .untilAsserted(() -> {
+          var hashes = new HashSet<Long>();
+          var all =
+              new Etcdctl(cluster.endpoints()).json("endpoint", "hashkv", "--rev=" + revision);
+          for (JsonElement each : all.getAsJsonArray()) {
+            hashes.add(each.getAsJsonObject().getAsJsonObject("HashKV").get("hash").getAsLong());
+          }
+          assertThat(all.getAsJsonArray()).hasSize(3);
+          assertThat(hashes).hasSize(1);
+        });
   }
 
   @Test
@@ -132,11 +130,10 @@ final class EtcdctlMaintenanceTest {
     ctl("put", "size/key", "x".repeat(1000));
     var all = new Etcdctl(cluster.endpoints()).json("endpoint", "status").getAsJsonArray();
     assertThat(StreamSupport.stream(all.spliterator(), false))
-        .allMatch(
-            each -> {
-              JsonObject status = each.getAsJsonObject().getAsJsonObject("Status");
-              long inUse = status.get("dbSizeInUse").getAsLong();
-              return inUse > 0 && inUse <= status.get("dbSize").getAsLong();
-            });
+        .allMatch(each -> {
+          JsonObject status = each.getAsJsonObject().getAsJsonObject("Status");
+          long inUse = status.get("dbSizeInUse").getAsLong();
+          return inUse > 0 && inUse <= status.get("dbSize").getAsLong();
+        });
   }
 }

@@ -199,11 +199,10 @@ final class EtcdctlMirrorTest {
             .setRangeEnd(Bytes.of(prefix.substring(0, prefix.length() - 1) + (char) ('/' + 1)))
             .build();
     return kv(cluster).range(all).getKvsList().stream()
-        .map(
-            kv ->
-                "%s = %s (%d)"
-                    .formatted(
-                        kv.getKey().toStringUtf8(), kv.getValue().toStringUtf8(), kv.getVersion()))
+        .map(kv ->
+            "%s = %s (%d)"
+                .formatted(
+                    kv.getKey().toStringUtf8(), kv.getValue().toStringUtf8(), kv.getVersion()))
         .toList();
   }
 }

@@ -133,13 +133,12 @@ final class EtcdctlOutputTest {
               .replaceAll(" {2,}", " ");
       String withIds =
           ID.matcher(named)
-              .replaceAll(
-                  id -> {
-                    if (!ids.contains(id.group())) {
-                      ids.add(id.group());
-                    }
-                    return "ID" + ids.indexOf(id.group());
-                  });
+              .replaceAll(id -> {
+                if (!ids.contains(id.group())) {
+                  ids.add(id.group());
+                }
+                return "ID" + ids.indexOf(id.group());
+              });
       return Pattern.compile("\\b\\d+\\b")
           .matcher(withIds)
           .replaceAll(number -> relative(number.group()));

@@ -218,15 +218,14 @@ final class EtcdctlTest {
         .isSortedAccordingTo(Long::compareUnsigned);
     for (Member member : cluster.members()) {
       assertThat(lines)
-          .anyMatch(
-              line ->
-                  line.matches("[0-9a-f]+, started, .*")
-                      && line.endsWith(
-                          "%s, %s, %s, false"
-                              .formatted(
-                                  member.name(),
-                                  member.flags().peerUrl(),
-                                  member.flags().clientUrl())));
+          .anyMatch(line ->
+              line.matches("[0-9a-f]+, started, .*")
+                  && line.endsWith(
+                      "%s, %s, %s, false"
+                          .formatted(
+                              member.name(),
+                              member.flags().peerUrl(),
+                              member.flags().clientUrl())));
     }
   }
 }

@@ -154,11 +154,10 @@ final class HttpBesideEtcdTest {
     failStreams(sampo.member(0));
     // etcd counts a failure only if it sees that before the end of the stream, which is a race.
     Awaitility.await("etcd has counted a failure of each stream")
-        .until(
-            () -> {
-              failStreams(etcd.member(0));
-              return Scrape.of(etcd.member(0)).values(MAINTENANCE_AND_FAILED_STREAMS).size() == 6;
-            });
+        .until(() -> {
+          failStreams(etcd.member(0));
+          return Scrape.of(etcd.member(0)).values(MAINTENANCE_AND_FAILED_STREAMS).size() == 6;
+        });
   }
 
   private static void failStreams(Member member) {
@@ -205,12 +204,11 @@ final class HttpBesideEtcdTest {
     var document = MetricsDocument.read();
     var theirs = Scrape.of(etcd.member(0)).signatures();
     var ours = Scrape.of(sampo.member(0)).signatures();
-    theirs.forEach(
-        (name, signature) -> {
-          if (!explains(REMOVED_FROM_ETCD, name) && !document.leavesOut(name)) {
-            assertThat(ours.get(name)).as(name).isEqualTo(signature);
-          }
-        });
+    theirs.forEach((name, signature) -> {
+      if (!explains(REMOVED_FROM_ETCD, name) && !document.leavesOut(name)) {
+        assertThat(ours.get(name)).as(name).isEqualTo(signature);
+      }
+    });
     var more = new TreeMap<>(ours);
     more.keySet().removeAll(theirs.keySet());
     more.keySet().removeIf(name -> explains(NOT_IN_3_4, name));
@@ -223,23 +221,21 @@ final class HttpBesideEtcdTest {
         var ours = leaseAndWatch(sampo.member(0))) {
       assertThat(ours.events(3)).hasSameSizeAs(theirs.events(3));
       Awaitility.await()
-          .untilAsserted(
-              () ->
-                  assertThat(Scrape.of(sampo.member(0)).values(LEASES_AND_WATCHERS))
-                      .isEqualTo(Scrape.of(etcd.member(0)).values(LEASES_AND_WATCHERS)));
+          .untilAsserted(() ->
+              assertThat(Scrape.of(sampo.member(0)).values(LEASES_AND_WATCHERS))
+                  .isEqualTo(Scrape.of(etcd.member(0)).values(LEASES_AND_WATCHERS)));
     }
   }
 
   @Test
   void maintenanceAndFailedStreamsAreCountedTheSame() {
     Awaitility.await()
-        .untilAsserted(
-            () ->
-                assertThat(Scrape.of(sampo.member(0)).values(MAINTENANCE_AND_FAILED_STREAMS))
-                    .containsOnlyKeys(
-                        Scrape.of(etcd.member(0)).values(MAINTENANCE_AND_FAILED_STREAMS).keySet())
-                    .hasSize(6)
-                    .allSatisfy((_, count) -> assertThat(count).isEqualTo(1)));
+        .untilAsserted(() ->
+            assertThat(Scrape.of(sampo.member(0)).values(MAINTENANCE_AND_FAILED_STREAMS))
+                .containsOnlyKeys(
+                    Scrape.of(etcd.member(0)).values(MAINTENANCE_AND_FAILED_STREAMS).keySet())
+                .hasSize(6)
+                .allSatisfy((_, count) -> assertThat(count).isEqualTo(1)));
   }
 
   /// Grants two leases and revokes one of them, and puts three keys that the returned stream

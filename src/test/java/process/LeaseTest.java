@@ -118,12 +118,11 @@ final class LeaseTest {
     var ctl = new Etcdctl(other.endpoint());
     String hex = "%016x".formatted(id);
     await("renewals through another member, and the end of the pause")
-        .until(
-            () -> {
-              assertThat(ctl.lines("lease", "keep-alive", "--once", hex).getFirst())
-                  .contains("keepalived with TTL(3)");
-              return System.nanoTime() - paused > Duration.ofSeconds(6).toNanos();
-            });
+        .until(() -> {
+          assertThat(ctl.lines("lease", "keep-alive", "--once", hex).getFirst())
+              .contains("keepalived with TTL(3)");
+          return System.nanoTime() - paused > Duration.ofSeconds(6).toNanos();
+        });
     leader.resume();
     for (int i = 0; i < 10; i++) {
       assertThat(ctl.lines("lease", "keep-alive", "--once", hex).getFirst())

@@ -85,12 +85,11 @@ final class MetricsDocumentTest {
                 .setAction(AlarmRequest.AlarmAction.ACTIVATE)
                 .setAlarm(AlarmType.CORRUPT)
                 .build());
-    assertThatThrownBy(
-            () ->
-                cluster
-                    .member(0)
-                    .cluster()
-                    .memberPromote(MemberPromoteRequest.newBuilder().setID(1).build()))
+    assertThatThrownBy(() ->
+            cluster
+                .member(0)
+                .cluster()
+                .memberPromote(MemberPromoteRequest.newBuilder().setID(1).build()))
         .hasMessageContaining(EtcdError.MEMBER_NOT_FOUND.text());
   }
 
@@ -102,16 +101,14 @@ final class MetricsDocumentTest {
         .hasSizeGreaterThan(15)
         .doesNotContainAnyElementsOf(document.shown());
     Awaitility.await()
-        .untilAsserted(
-            () -> {
-              var shown = shown();
-              assertThat(document.shown())
-                  .filteredOn(said -> !CONDITIONAL.contains(said))
-                  .filteredOn(
-                      said -> shown.stream().noneMatch(it -> MetricsDocument.names(said, it)))
-                  .as("documented, but not exported")
-                  .isEmpty();
-            });
+        .untilAsserted(() -> {
+          var shown = shown();
+          assertThat(document.shown())
+              .filteredOn(said -> !CONDITIONAL.contains(said))
+              .filteredOn(said -> shown.stream().noneMatch(it -> MetricsDocument.names(said, it)))
+              .as("documented, but not exported")
+              .isEmpty();
+        });
     assertThat(shown())
         .allMatch(document::shows, "is said to be shown")
         .noneMatch(document::leavesOut);

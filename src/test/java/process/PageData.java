@@ -208,9 +208,8 @@ final class PageData {
     private void awaitEverywhere(boolean isOn) {
       cluster
           .members()
-          .forEach(
-              member ->
-                  awaitReport(member, "session", "", session -> session.has("error") == isOn));
+          .forEach(member ->
+              awaitReport(member, "session", "", session -> session.has("error") == isOn));
     }
 
     /// Retries, because an election may follow an outage, and a response may be lost in it.

@@ -36,10 +36,9 @@ final class PauseTest {
       long paused = System.nanoTime();
       int missed = register.acknowledged();
       Awaitility.await("the other members serve, and the pause is over")
-          .until(
-              () ->
-                  System.nanoTime() - paused > PAUSE.toNanos()
-                      && register.acknowledged() > missed + 50);
+          .until(() ->
+              System.nanoTime() - paused > PAUSE.toNanos()
+                  && register.acknowledged() > missed + 50);
       leader.resume();
       clients.awaitReads(leader, 50);
       clients.awaitWrites(50);

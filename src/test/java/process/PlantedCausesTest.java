@@ -24,11 +24,10 @@ final class PlantedCausesTest {
     Awaitility.await("the text " + text)
         .atMost(Member.TIMEOUT.multipliedBy(2))
         .pollInterval(Duration.ofSeconds(1))
-        .until(
-            () -> {
-              cause.run();
-              return browser.text().contains(text);
-            });
+        .until(() -> {
+          cause.run();
+          return browser.text().contains(text);
+        });
   }
 
   @Test

@@ -37,29 +37,26 @@ final class SiteRolesTest {
     Member small = cluster.member(0);
     Member main = cluster.member(1);
     await("a handover by priority")
-        .until(
-            () -> {
-              if (small.log().stream()
-                  .anyMatch(line -> line.contains("higher --leader-priority"))) {
-                return main.leads();
-              }
-              var to = MoveLeaderRequest.newBuilder();
-              to.setTargetID(small.status().getHeader().getMemberId());
-              var _ = MaintenanceGrpc.newBlockingStub(main.channel()).moveLeader(to.build());
-              return false;
-            });
+        .until(() -> {
+          if (small.log().stream().anyMatch(line -> line.contains("higher --leader-priority"))) {
+            return main.leads();
+          }
+          var to = MoveLeaderRequest.newBuilder();
+          to.setTargetID(small.status().getHeader().getMemberId());
+          var _ = MaintenanceGrpc.newBlockingStub(main.channel()).moveLeader(to.build());
+          return false;
+        });
 
     Member learner = cluster.prepare("m3");
     var add = MemberAddRequest.newBuilder().setIsLearner(true);
     add.addPeerURLs(learner.flags().peerUrl());
     await("the addition")
-        .untilAsserted(
-            () -> {
-              var members = MemberListRequest.newBuilder().setLinearizable(true).build();
-              if (main.cluster().memberList(members).getMembersCount() < 3) {
-                var _ = main.cluster().memberAdd(add.build());
-              }
-            });
+        .untilAsserted(() -> {
+          var members = MemberListRequest.newBuilder().setLinearizable(true).build();
+          if (main.cluster().memberList(members).getMembersCount() < 3) {
+            var _ = main.cluster().memberAdd(add.build());
+          }
+        });
     learner.start();
     var key = Bytes.of("key");
     var read = RangeRequest.newBuilder().setKey(key).build();

@@ -148,12 +148,11 @@ final class StaleResponsesTest {
               : grpc(late, name, other, timeout));
     }
     var softly = new SoftAssertions();
-    table.forEach(
-        (name, mayBeStale) ->
-            softly
-                .assertThat(outcomes.get(name).join())
-                .as(name)
-                .matches(mayBeStale ? OK : "(DEADLINE_EXCEEDED|UNAVAILABLE|.*not leader).*"));
+    table.forEach((name, mayBeStale) ->
+        softly
+            .assertThat(outcomes.get(name).join())
+            .as(name)
+            .matches(mayBeStale ? OK : "(DEADLINE_EXCEEDED|UNAVAILABLE|.*not leader).*"));
     softly.assertAll();
     assertGateway(late);
     assertAskProtocol(late);
@@ -167,28 +166,26 @@ final class StaleResponsesTest {
     var others = cluster.members().stream().filter(member -> member != late).toList();
     Awaitility.await()
         .ignoreExceptions()
-        .until(
-            () ->
-                others
-                    .getFirst()
-                    .kv(Member.TIMEOUT)
-                    .put(put.setValue(copyFromUtf8("new")).build())
-                    .hasHeader());
+        .until(() ->
+            others
+                .getFirst()
+                .kv(Member.TIMEOUT)
+                .put(put.setValue(copyFromUtf8("new")).build())
+                .hasHeader());
     others.forEach(Member::kill);
     late.start();
     var read = RangeRequest.newBuilder().setKey(put.getKey()).setSerializable(true).build();
     Awaitility.await()
         .ignoreExceptions()
-        .until(
-            () -> {
-              late.channel().resetConnectBackoff();
-              return late.kv(Member.TIMEOUT)
-                  .range(read)
-                  .getKvs(0)
-                  .getValue()
-                  .toStringUtf8()
-                  .equals("old");
-            });
+        .until(() -> {
+          late.channel().resetConnectBackoff();
+          return late.kv(Member.TIMEOUT)
+              .range(read)
+              .getKvs(0)
+              .getValue()
+              .toStringUtf8()
+              .equals("old");
+        });
   }
 
   /// Completes with [#OK] at the first response, or with the status of the failed call.
@@ -250,18 +247,16 @@ final class StaleResponsesTest {
 
   private CompletableFuture<String> send(HttpRequest.Builder request) {
     return http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
-        .thenApply(
-            response ->
-                switch (response.statusCode()) {
-                  case 200 -> OK;
-                  case 503 -> "UNAVAILABLE";
-                  default -> response.body();
-                })
-        .exceptionally(
-            failure ->
-                failure.getCause() instanceof HttpTimeoutException
-                    ? "DEADLINE_EXCEEDED"
-                    : failure.toString());
+        .thenApply(response ->
+            switch (response.statusCode()) {
+              case 200 -> OK;
+              case 503 -> "UNAVAILABLE";
+              default -> response.body();
+            })
+        .exceptionally(failure ->
+            failure.getCause() instanceof HttpTimeoutException
+                ? "DEADLINE_EXCEEDED"
+                : failure.toString());
   }
 
   private static void assertAskProtocol(Member late) throws Exception {

@@ -94,19 +94,17 @@ final class StalledDiskTest {
   /// starved machine can fail one too, or interrupt the withdrawal, so each round may be repeated.
   private void assertThatClientsLeave() {
     var withdrawn = Awaitility.await("the withdrawal").pollInSameThread().ignoreExceptions();
-    withdrawn.untilAsserted(
-        () -> {
-          assertThat(get("/readyz").body()).contains("[-]withdrawal failed", "its disk stalls");
-          assertThat(get("/dashboard/api/health").body()).contains("It has withdrawn");
-        });
+    withdrawn.untilAsserted(() -> {
+      assertThat(get("/readyz").body()).contains("[-]withdrawal failed", "its disk stalls");
+      assertThat(get("/dashboard/api/health").body()).contains("It has withdrawn");
+    });
     try (var jetcd = Jetcd.of(cluster).build()) {
       var key = Jetcd.bytes("jetcd");
-      withdrawn.untilAsserted(
-          () -> {
-            for (int put = 0; put < 10; put++) {
-              Jetcd.await(jetcd.getKVClient().put(key, Jetcd.bytes("value " + put)));
-            }
-          });
+      withdrawn.untilAsserted(() -> {
+        for (int put = 0; put < 10; put++) {
+          Jetcd.await(jetcd.getKVClient().put(key, Jetcd.bytes("value " + put)));
+        }
+      });
     }
     var put = new ArrayList<>(Program.client());
     put.addAll(List.of("put", "sampo", "v", "--command-timeout=60s", "--dial-timeout=60s"));

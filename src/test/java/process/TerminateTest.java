@@ -85,11 +85,10 @@ final class TerminateTest {
           .until(() -> !put.isDone() && !json.isDone());
       Awaitility.await("a new connection is rejected")
           .pollDelay(Duration.ZERO)
-          .untilAsserted(
-              () ->
-                  assertThatThrownBy(
-                          () -> new Socket("127.0.0.1", follower.flags().clientPort()).close())
-                      .isInstanceOf(ConnectException.class));
+          .untilAsserted(() ->
+              assertThatThrownBy(
+                      () -> new Socket("127.0.0.1", follower.flags().clientPort()).close())
+                  .isInstanceOf(ConnectException.class));
       others.forEach(Member::resume);
       assertThat(put.get(Member.TIMEOUT.toSeconds(), TimeUnit.SECONDS).getHeader().getRevision())
           .isPositive();

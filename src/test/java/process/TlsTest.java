@@ -110,13 +110,12 @@ final class TlsTest {
     // etcdctl may give up before a member has checked its handshake. No call may succeed.
     Awaitility.await("a member logs the client without a certificate")
         .pollInSameThread()
-        .until(
-            () -> {
-              assertThat(etcdctl(null, SHORT, "get", "a").exitCode()).isNotZero();
-              return members.stream()
-                  .flatMap(member -> member.log().stream())
-                  .anyMatch(line -> line.contains("rejected connection on client endpoint of "));
-            });
+        .until(() -> {
+          assertThat(etcdctl(null, SHORT, "get", "a").exitCode()).isNotZero();
+          return members.stream()
+              .flatMap(member -> member.log().stream())
+              .anyMatch(line -> line.contains("rejected connection on client endpoint of "));
+        });
     assertThat(scrape("/metrics").body()).contains("sampo_client_certificate_expiry_seconds ");
     assertThat(scrape("/metrics").body()).contains("sampo_peer_certificate_expiry_seconds ");
     assertThat(scrape("/version").statusCode()).isEqualTo(404);

@@ -152,11 +152,10 @@ final class UpgradeTest {
         // An election can fail the read. A response that lacks a write fails the test at once.
         Awaitility.await(member + " responds to a read")
             .ignoreException(StatusRuntimeException.class)
-            .until(
-                () -> {
-                  acknowledged.assertKeptBy(member, "upgrade");
-                  return true;
-                });
+            .until(() -> {
+              acknowledged.assertKeptBy(member, "upgrade");
+              return true;
+            });
       }
     }
   }

@@ -108,11 +108,10 @@ final class HeavySimulation extends Simulation {
 
   private static long rejected(List<CompletableFuture<?>> responses) {
     return responses.stream()
-        .filter(
-            response ->
-                response.isCompletedExceptionally()
-                    && Failures.cause(response.exceptionNow()) instanceof EtcdException failed
-                    && failed.error() == EtcdError.TOO_MANY_REQUESTS)
+        .filter(response ->
+            response.isCompletedExceptionally()
+                && Failures.cause(response.exceptionNow()) instanceof EtcdException failed
+                && failed.error() == EtcdError.TOO_MANY_REQUESTS)
         .count();
   }
 

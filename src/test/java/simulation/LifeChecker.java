@@ -204,12 +204,8 @@ final class LifeChecker {
   void recovers(LifeHost host, StartupFlags flags, boolean isDeclared, Beginning beginning) {
     countsBackups = true;
     cluster
-        .those(
-            each ->
-                each != host
-                    && each.member == null
-                    && each.directory != null
-                    && each.survivor != null)
+        .those(each ->
+            each != host && each.member == null && each.directory != null && each.survivor != null)
         .forEach(
             each -> givenWay.put(each.directory, new GivenWay(each.survivor, beginning.state())));
     noteUnknown(host, flags, beginning);
@@ -325,10 +321,8 @@ final class LifeChecker {
     }
     olderCopies
         .entrySet()
-        .removeIf(
-            each ->
-                each.getKey().last.contains(each.getValue())
-                    && each.getKey().last != each.getValue());
+        .removeIf(each ->
+            each.getKey().last.contains(each.getValue()) && each.getKey().last != each.getValue());
     if (directories()
         .anyMatch(each -> olderCopies.containsKey(each) && each.clusterId == leader.clusterId)) {
       grantOlderCopy(fromDirectory(leader, 0));
@@ -375,10 +369,9 @@ final class LifeChecker {
     original = first;
     hadOwnRecord =
         cluster.bucket.records.stream()
-            .anyMatch(
-                each ->
-                    each.token() == MemberRecord.hash(cluster.token)
-                        && each.addresses().contains("m1." + cluster.domain + ":2380"));
+            .anyMatch(each ->
+                each.token() == MemberRecord.hash(cluster.token)
+                    && each.addresses().contains("m1." + cluster.domain + ":2380"));
   }
 
   private boolean isTwin(Installation other) {

@@ -54,15 +54,12 @@ final class LifeClient {
         member
             .kv
             .put(PutRequest.newBuilder().setKey(KEY).setValue(value).build())
-            .thenAccept(
-                response ->
-                    member.nextTurn(
-                        () -> {
-                          var now =
-                              new Position(life.writeOf(value), response.getHeader().getRevision());
-                          cluster.checker.acknowledged(host, now, before);
-                          acknowledged.accept(now);
-                        }));
+            .thenAccept(response ->
+                member.nextTurn(() -> {
+                  var now = new Position(life.writeOf(value), response.getHeader().getRevision());
+                  cluster.checker.acknowledged(host, now, before);
+                  acknowledged.accept(now);
+                }));
   }
 
   /// Sends a linearizable read to any member that runs.
@@ -78,17 +75,15 @@ final class LifeClient {
         member
             .kv
             .range(RangeRequest.newBuilder().setKey(KEY).build())
-            .thenAccept(
-                response ->
-                    member.nextTurn(
-                        () -> {
-                          var last =
-                              response.getKvsCount() == 0
-                                  ? LifeWrite.NONE
-                                  : life.writeOf(response.getKvs(0).getValue());
-                          var now = new Position(last, response.getHeader().getRevision());
-                          cluster.checker.read(host, now, before);
-                          answered.accept(now);
-                        }));
+            .thenAccept(response ->
+                member.nextTurn(() -> {
+                  var last =
+                      response.getKvsCount() == 0
+                          ? LifeWrite.NONE
+                          : life.writeOf(response.getKvs(0).getValue());
+                  var now = new Position(last, response.getHeader().getRevision());
+                  cluster.checker.read(host, now, before);
+                  answered.accept(now);
+                }));
   }
 }

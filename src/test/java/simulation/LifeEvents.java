@@ -259,11 +259,10 @@ final class LifeEvents {
         .filter(leader -> leader.directory.last.contains(cluster.checker.newest().write()))
         .flatMap(LifeMember::backup)
         .filter(_ -> cluster.locations == Installation.Locations.SHARED && location.isWritable)
-        .ifPresent(
-            state -> {
-              life.count(state.last(), "timelines made current");
-              location.makeCurrent(state);
-            });
+        .ifPresent(state -> {
+          life.count(state.last(), "timelines made current");
+          location.makeCurrent(state);
+        });
   }
 
   private void continueFrom(LifeHost host) {

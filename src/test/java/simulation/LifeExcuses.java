@@ -114,12 +114,11 @@ final class LifeExcuses {
 
   /// Whether a state may lack a write that a client has seen before. Counts the excuse.
   boolean coverLoss(LifeWrite state, LifeWrite lost) {
-    return useFirst(
-        each ->
-            each.excuse.losesWrites()
-                && (each.excuse != Excuse.GIVEN_UP || lost.number < each.beginning.number)
-                && each.beginning.parts(state, lost)
-                && each.spared.stream().noneMatch(kept -> kept.contains(lost)));
+    return useFirst(each ->
+        each.excuse.losesWrites()
+            && (each.excuse != Excuse.GIVEN_UP || lost.number < each.beginning.number)
+            && each.beginning.parts(state, lost)
+            && each.spared.stream().noneMatch(kept -> kept.contains(lost)));
   }
 
   /// Whether the revisions of a history may fail to tell it from that of an earlier position.
@@ -132,20 +131,19 @@ final class LifeExcuses {
       use(Excuse.BEGUN_EMPTY);
       return true;
     }
-    return useFirst(
-        each -> {
-          var beginning = each.beginning;
-          return switch (each.excuse) {
-            case GIVEN_UP, TWIN, BEGUN_EMPTY -> false;
-            case COPY_OF_OTHER_HISTORY ->
-                beginning.state.sharesHistory(now.write)
-                    != beginning.state.sharesHistory(earlier.write);
-            case NO_TRACE, MANUAL_BUMP -> beginning.reuses(now, earlier);
-            case TOLD_NEW, UNKNOWN_MEMBER, OLDER_COPY, FLAG_REMOVED, LOST_NOTE ->
-                beginning.reuses(now, earlier)
-                    || (!follows && beginning.parts(now.write, earlier.write));
-          };
-        });
+    return useFirst(each -> {
+      var beginning = each.beginning;
+      return switch (each.excuse) {
+        case GIVEN_UP, TWIN, BEGUN_EMPTY -> false;
+        case COPY_OF_OTHER_HISTORY ->
+            beginning.state.sharesHistory(now.write)
+                != beginning.state.sharesHistory(earlier.write);
+        case NO_TRACE, MANUAL_BUMP -> beginning.reuses(now, earlier);
+        case TOLD_NEW, UNKNOWN_MEMBER, OLDER_COPY, FLAG_REMOVED, LOST_NOTE ->
+            beginning.reuses(now, earlier)
+                || (!follows && beginning.parts(now.write, earlier.write));
+      };
+    });
   }
 
   private boolean useFirst(Predicate<Granted> covers) {

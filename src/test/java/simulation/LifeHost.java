@@ -132,16 +132,10 @@ final class LifeHost {
   }
 
   private void start() {
-    life.detail(
-        () ->
-            "%s starts: %s %s %s %s, with %s"
-                .formatted(
-                    this,
-                    state,
-                    listed.keySet(),
-                    restore.isOn() ? restore : "",
-                    survivor,
-                    directory));
+    life.detail(() ->
+        "%s starts: %s %s %s %s, with %s"
+            .formatted(
+                this, state, listed.keySet(), restore.isOn() ? restore : "", survivor, directory));
     if (directory != null && survivor == null) {
       directory.voided = "";
     }

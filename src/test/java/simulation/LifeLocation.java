@@ -114,10 +114,9 @@ final class LifeLocation {
     add(state);
     long epoch = state.lineage.epochs().getLast().id();
     timelines.stream()
-        .filter(
-            each ->
-                each.end.clusterId() != state.end.clusterId()
-                    || !each.lineage.contains(epoch, state.end.index()))
+        .filter(each ->
+            each.end.clusterId() != state.end.clusterId()
+                || !each.lineage.contains(epoch, state.end.index()))
         .forEach(givenUp::add);
   }
 

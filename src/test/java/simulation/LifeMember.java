@@ -263,11 +263,10 @@ final class LifeMember implements SimulatedActor.Pace, RaftContext.Listener, App
     events.recover(
         new JournalStore.Applied(last, store.isAsInstalled(), table.membership()), raft::deliver);
     if (ownQueue == null) {
-      handshake.start(
-          _ ->
-              Handshake.create(
-                  new Handshake.Context(id, peers, this::stake, () -> status.leader() != null),
-                  _ -> this::send));
+      handshake.start(_ ->
+          Handshake.create(
+              new Handshake.Context(id, peers, this::stake, () -> status.leader() != null),
+              _ -> this::send));
       afterOwnTime(Life.SECOND / 4, this::tick);
     }
   }
@@ -367,11 +366,10 @@ final class LifeMember implements SimulatedActor.Pace, RaftContext.Listener, App
   boolean hears(MemberId peer) {
     return !peers.fence().divergedPeers().contains(peer)
         && !host.cluster
-            .those(
-                each ->
-                    each.member != null
-                        && each.member.id.equals(peer)
-                        && each.directory.clusterId == directory.clusterId)
+            .those(each ->
+                each.member != null
+                    && each.member.id.equals(peer)
+                    && each.directory.clusterId == directory.clusterId)
             .isEmpty();
   }
 
@@ -426,11 +424,10 @@ final class LifeMember implements SimulatedActor.Pace, RaftContext.Listener, App
     boolean isCurrent =
         recorded.equals(now)
             && location.records.stream()
-                .anyMatch(
-                    each ->
-                        each.clusterId() == directory.clusterId
-                            && each.addresses().equals(now)
-                            && each.unstarted().equals(unstarted()));
+                .anyMatch(each ->
+                    each.clusterId() == directory.clusterId
+                        && each.addresses().equals(now)
+                        && each.unstarted().equals(unstarted()));
     if (task.isDone() && !isCurrent) {
       task = requests.confirm().thenRun(() -> record(location));
     }

@@ -116,12 +116,11 @@ final class LifeOperator {
   private boolean serves() {
     var all = cluster.members();
     if (!all.stream()
-        .allMatch(
-            each ->
-                each.member != null
-                    && each.member.isReady()
-                    && each.member.status.voters().size() == all.size()
-                    && each.directory.members.learners().isEmpty())) {
+        .allMatch(each ->
+            each.member != null
+                && each.member.isReady()
+                && each.member.status.voters().size() == all.size()
+                && each.directory.members.learners().isEmpty())) {
       probe = null;
       return false;
     }

@@ -85,14 +85,13 @@ final class LifeShell {
     life.count("operator", "member " + verb);
     cluster
         .leader()
-        .ifPresent(
-            leader -> {
-              if (verb.equals("add")) {
-                leader.members.join(List.of(arguments.replaceFirst(".*--peer-urls=", "")));
-              } else {
-                var _ = leader.remove(new MemberId(Long.parseUnsignedLong(arguments, 16)));
-              }
-            });
+        .ifPresent(leader -> {
+          if (verb.equals("add")) {
+            leader.members.join(List.of(arguments.replaceFirst(".*--peer-urls=", "")));
+          } else {
+            var _ = leader.remove(new MemberId(Long.parseUnsignedLong(arguments, 16)));
+          }
+        });
   }
 
   private void run(LifeHost host, String line) {

@@ -234,11 +234,10 @@ final class LifeStartup implements Machine {
     mayCrash();
     var backup =
         Optional.ofNullable(host.cluster.files.get(restore.location()))
-            .or(
-                () ->
-                    Optional.ofNullable(host.location)
-                        .filter(each -> each.isReadable)
-                        .flatMap(each -> each.find(restore.timeline())))
+            .or(() ->
+                Optional.ofNullable(host.location)
+                    .filter(each -> each.isReadable)
+                    .flatMap(each -> each.find(restore.timeline())))
             .orElseThrow(() -> new Unavailable("the state cannot be read"));
     var alone =
         new InitialCluster(Map.of(flags.name(), List.of(host.url)), "unique" + life.nextNumber());

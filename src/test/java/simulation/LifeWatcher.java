@@ -154,12 +154,11 @@ final class LifeWatcher {
 
     @Override
     public void send(WatchResponse response) {
-      member.nextTurn(
-          () -> {
-            if (connection == this) {
-              receive(host, response);
-            }
-          });
+      member.nextTurn(() -> {
+        if (connection == this) {
+          receive(host, response);
+        }
+      });
     }
 
     @Override

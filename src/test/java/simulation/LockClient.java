@@ -145,22 +145,21 @@ final class LockClient implements Checker {
     cluster.note("lease " + lease + " calls at " + at.member());
     cluster.eventQueue().after(anyTime(), () -> abandon(call));
     var _ =
-        call.whenComplete(
-            (_, failure) -> {
-              open.remove(call);
-              cluster.note(
-                  "lease "
-                      + lease
-                      + " at "
-                      + at.member()
-                      + ": "
-                      + (failure == null ? "holds" : failure));
-              if (failure == null) {
-                holds(at.store());
-              } else {
-                failed(Failures.cause(failure), at);
-              }
-            });
+        call.whenComplete((_, failure) -> {
+          open.remove(call);
+          cluster.note(
+              "lease "
+                  + lease
+                  + " at "
+                  + at.member()
+                  + ": "
+                  + (failure == null ? "holds" : failure));
+          if (failure == null) {
+            holds(at.store());
+          } else {
+            failed(Failures.cause(failure), at);
+          }
+        });
   }
 
   private void abandon(CompletableFuture<?> call) {
@@ -200,14 +199,13 @@ final class LockClient implements Checker {
     var _ =
         at.kv()
             .txn(LockRecipe.leave(LockRecipe.keyOf(name, lease), created), at.caller())
-            .thenRun(
-                () -> {
-                  if (created != 0 && releasing == created) {
-                    releasing = 0;
-                    turns++;
-                    cluster.tally().add("locks released");
-                  }
-                });
+            .thenRun(() -> {
+              if (created != 0 && releasing == created) {
+                releasing = 0;
+                turns++;
+                cluster.tally().add("locks released");
+              }
+            });
   }
 
   @Override

@@ -48,12 +48,11 @@ record LockServices(
                 .after(
                     TASK_DELAY_NANOS,
                     () ->
-                        member.whenAwake(
-                            () -> {
-                              if (member.store() == store) {
-                                task.run();
-                              }
-                            }));
+                        member.whenAwake(() -> {
+                          if (member.store() == store) {
+                            task.run();
+                          }
+                        }));
     var limits = new WatchLimits(new EventHistory.Bounds(100, 1 << 16), 1 << 20, 2, 100);
     var watches =
         new Watches(

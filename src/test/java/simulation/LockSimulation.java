@@ -61,19 +61,18 @@ final class LockSimulation extends Simulation {
   private void atAny(Consumer<LockServices> request) {
     var members = cluster.members();
     var member = members.get(cluster.chance().clients().nextInt(members.size()));
-    member.whenAwake(
-        () -> {
-          var current =
-              services.compute(
-                  member,
-                  (_, known) ->
-                      known != null && known.store() == member.store()
-                          ? known
-                          : LockServices.of(cluster, member));
-          if (current != null) {
-            request.accept(current);
-          }
-        });
+    member.whenAwake(() -> {
+      var current =
+          services.compute(
+              member,
+              (_, known) ->
+                  known != null && known.store() == member.store()
+                      ? known
+                      : LockServices.of(cluster, member));
+      if (current != null) {
+        request.accept(current);
+      }
+    });
   }
 
   @Override

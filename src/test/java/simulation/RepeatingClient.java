@@ -47,11 +47,10 @@ final class RepeatingClient extends KeyClient {
     if (writer == 0 && kv != null) {
       var _ =
           kv.registerWriter(CALLER)
-              .thenAccept(
-                  registered -> {
-                    writer = registered;
-                    sequence = 0;
-                  });
+              .thenAccept(registered -> {
+                writer = registered;
+                sequence = 0;
+              });
     }
   }
 
@@ -93,15 +92,14 @@ final class RepeatingClient extends KeyClient {
     private void copy() {
       var members = cluster.members();
       var to = members.get(cluster.chance().clients().nextInt(members.size()));
-      to.whenAwake(
-          () -> {
-            var kv = to.kv();
-            if (kv != null && !isRefused) {
-              copies++;
-              cluster.tally().add(copies == 1 ? "numbered writes" : "repeated writes");
-              var _ = call(kv, request, caller).whenComplete(this::answer);
-            }
-          });
+      to.whenAwake(() -> {
+        var kv = to.kv();
+        if (kv != null && !isRefused) {
+          copies++;
+          cluster.tally().add(copies == 1 ? "numbered writes" : "repeated writes");
+          var _ = call(kv, request, caller).whenComplete(this::answer);
+        }
+      });
     }
 
     /// After a refusal another copy may still take effect. If there is none, the refusal is the

@@ -510,28 +510,26 @@ final class SimulatedMember implements SimulatedActor.Pace {
       raft.onHandle(message -> observe(SimulatedFences.bare(message)));
       journal.onArrival(cluster.tally().<Journal.Message>adding("to journals", this::observe));
       applier.onArrival(cluster.tally().<Applier.Message>adding("to appliers", this::observe));
-      journal.start(
-          self ->
-              Journal.create(
-                  cluster.weather().journal(), raft.ref(), cluster::send, journalStore.getRef()));
+      journal.start(self ->
+          Journal.create(
+              cluster.weather().journal(), raft.ref(), cluster::send, journalStore.getRef()));
       var listeners = new Applier.Listeners(RaftOutbox.of(raft.ref()), replies, this);
       applier.start(_ -> Applier.create(store, machine, listeners));
-      raft.start(
-          self ->
-              Recovering.create(
-                  new RaftContext(
-                      id,
-                      membership,
-                      cluster.weather().settings(),
-                      cluster::send,
-                      journal.ref(),
-                      applier.ref(),
-                      this::fetchSnapshot,
-                      cluster.electionDice(),
-                      wallClock.stamps((int) id.value() * 1000 + generation),
-                      this,
-                      new RaftContext.Bootstrap(lostDisk, true, false, false, _ -> true),
-                      cluster.fences().open(id, store))));
+      raft.start(self ->
+          Recovering.create(
+              new RaftContext(
+                  id,
+                  membership,
+                  cluster.weather().settings(),
+                  cluster::send,
+                  journal.ref(),
+                  applier.ref(),
+                  this::fetchSnapshot,
+                  cluster.electionDice(),
+                  wallClock.stamps((int) id.value() * 1000 + generation),
+                  this,
+                  new RaftContext.Bootstrap(lostDisk, true, false, false, _ -> true),
+                  cluster.fences().open(id, store))));
       var last = new EntryId(store.appliedIndex(), store.appliedTerm());
       var named = MemberTable.of(store.rows(MemberTable.TABLE)).membership();
       events.recover(new JournalStore.Applied(last, store.isAsInstalled(), named), raft::deliver);
@@ -548,20 +546,19 @@ final class SimulatedMember implements SimulatedActor.Pace {
       }
       fetchesSnapshot = true;
       var source = cluster.member(from);
-      afterSomeTime(
-          () -> {
-            Store sent = source.store();
-            if (sent == null || source.isPaused()) {
-              fetchesSnapshot = false;
-              return;
-            }
-            byte[] snapshot = SimulatedNetwork.bytesOf(sent.snapshot());
-            long last = sent.appliedIndex();
-            var log = List.copyOf(cluster.logs().of(from).subList(0, (int) last));
-            source.tellRaft(new Raft.SnapshotBegun(id, last));
-            source.afterSomeTime(() -> source.tellRaft(new Raft.SnapshotSent(id)));
-            afterSomeTime(() -> install(snapshot, log));
-          });
+      afterSomeTime(() -> {
+        Store sent = source.store();
+        if (sent == null || source.isPaused()) {
+          fetchesSnapshot = false;
+          return;
+        }
+        byte[] snapshot = SimulatedNetwork.bytesOf(sent.snapshot());
+        long last = sent.appliedIndex();
+        var log = List.copyOf(cluster.logs().of(from).subList(0, (int) last));
+        source.tellRaft(new Raft.SnapshotBegun(id, last));
+        source.afterSomeTime(() -> source.tellRaft(new Raft.SnapshotSent(id)));
+        afterSomeTime(() -> install(snapshot, log));
+      });
     }
 
     /// Delivers the messages that the actors have sent to each other.

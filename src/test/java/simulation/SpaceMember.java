@@ -61,13 +61,12 @@ final class SpaceMember {
     machine.disk.open(store, context.time());
     this.guard = guard(cluster, setup);
     this.requests =
-        member.requests(
-            (way, request, flow) -> {
-              if (request.hasCompaction() && isRunning()) {
-                onCompaction.accept(this, request.getCompaction().getRevision());
-              }
-              return guard.check(way, request, flow);
-            });
+        member.requests((way, request, flow) -> {
+          if (request.hasCompaction() && isRunning()) {
+            onCompaction.accept(this, request.getCompaction().getRevision());
+          }
+          return guard.check(way, request, flow);
+        });
     this.kv = new Kv(context, requests, this::swept);
     var interval = context.limits().requestTimeout().plus(Duration.ofSeconds(1));
     var owner = new Owner("m" + member.id().value(), SimulatedCluster.CLUSTER_ID);

@@ -91,11 +91,10 @@ final class SpaceWrites {
     var _ =
         at.kv
             .put(put.build())
-            .whenComplete(
-                (_, failure) -> {
-                  at.noteEnd(now());
-                  ended(at, key, own, failure);
-                });
+            .whenComplete((_, failure) -> {
+              at.noteEnd(now());
+              ended(at, key, own, failure);
+            });
   }
 
   private void ended(SpaceMember at, String key, int own, @Nullable Throwable failure) {

@@ -74,13 +74,11 @@ final class AlertRules {
       throws IOException {
     var values = new TreeMap<String, String>();
     healthy.forEach((series, value) -> values.put(series, "%fx2 stale".formatted(value)));
-    now.forEach(
-        (series, value) -> {
-          var before = healthy.containsKey(series) ? "%fx2".formatted(healthy.get(series)) : "_x3";
-          double step =
-              series.contains("_bucket{") ? value - earlier.getOrDefault(series, value) : 0;
-          values.put(series, "%s %f+%fx%d".formatted(before, value, Math.max(0, step), MINUTES));
-        });
+    now.forEach((series, value) -> {
+      var before = healthy.containsKey(series) ? "%fx2".formatted(healthy.get(series)) : "_x3";
+      double step = series.contains("_bucket{") ? value - earlier.getOrDefault(series, value) : 0;
+      values.put(series, "%s %f+%fx%d".formatted(before, value, Math.max(0, step), MINUTES));
+    });
     // The archive of a member with another fault falls behind too, sooner or later.
     var ignored =
         Stream.of("SampoArchiveLags", "SampoBackupNotRestorable")
@@ -97,11 +95,10 @@ final class AlertRules {
   /// a release of the same name in another namespace changes none.
   void expectDashboard(Map<String, Double> now) throws IOException {
     var values = new TreeMap<String, String>();
-    now.forEach(
-        (series, value) -> {
-          values.put(series, "%f+%fx%d".formatted(value, value, MINUTES));
-          values.put(series.replace("namespace=\"a\"", "namespace=\"b\""), "1+1x" + MINUTES);
-        });
+    now.forEach((series, value) -> {
+      values.put(series, "%f+%fx%d".formatted(value, value, MINUTES));
+      values.put(series.replace("namespace=\"a\"", "namespace=\"b\""), "1+1x" + MINUTES);
+    });
     var queries = new ArrayList<Map<String, Object>>();
     var dashboard = JsonParser.parseString(Files.readString(DASHBOARD)).getAsJsonObject();
     for (var panel : dashboard.getAsJsonArray("panels")) {

@@ -175,9 +175,8 @@ final class ClientRuns implements Nemesis.Clients {
     long id = applications.memberInUse();
     var ids =
         processes.members().stream()
-            .map(
-                member ->
-                    member.tryStatus().map(status -> status.getHeader().getMemberId()).orElse(0L))
+            .map(member ->
+                member.tryStatus().map(status -> status.getHeader().getMemberId()).orElse(0L))
             .toList();
     inject(
         applications,

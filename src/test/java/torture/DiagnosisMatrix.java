@@ -223,22 +223,20 @@ final class DiagnosisMatrix {
 
   private void delaySyncs(Duration by) throws IOException {
     var tracer = DiskFaults.delaySyncs(member(M3), by, directory.resolve("syncs.txt"));
-    undo.push(
-        () -> {
-          tracer.destroy();
-          tracer.waitFor();
-        });
+    undo.push(() -> {
+      tracer.destroy();
+      tracer.waitFor();
+    });
   }
 
   private void failWrites() {
     var disk = disks.of(M3);
     disk.fail();
     await("the end of m3", () -> assertThat(put(MEGABYTE) && !member(M3).isRunning()).isTrue());
-    undo.push(
-        () -> {
-          disk.repair();
-          disk.remount();
-        });
+    undo.push(() -> {
+      disk.repair();
+      disk.remount();
+    });
   }
 
   private void alarm(AlarmType type) {
@@ -276,11 +274,10 @@ final class DiagnosisMatrix {
     var aside = directory.resolve("backups-aside");
     Files.move(backups(M3), aside);
     Files.createFile(backups(M3));
-    undo.push(
-        () -> {
-          Files.delete(backups(M3));
-          Files.move(aside, backups(M3));
-        });
+    undo.push(() -> {
+      Files.delete(backups(M3));
+      Files.move(aside, backups(M3));
+    });
   }
 
   private void loseAllData() {
@@ -290,11 +287,10 @@ final class DiagnosisMatrix {
     }
     wipe();
     processes.startMissing();
-    undo.push(
-        () -> {
-          wipe();
-          IntStream.range(0, MEMBERS).mapToObj(this::backups).forEach(DataFaults::delete);
-        });
+    undo.push(() -> {
+      wipe();
+      IntStream.range(0, MEMBERS).mapToObj(this::backups).forEach(DataFaults::delete);
+    });
   }
 
   private void succeed(Member at, String line) {
@@ -313,11 +309,10 @@ final class DiagnosisMatrix {
         "member add %s --learner --peer-urls=%s".formatted(learner, learner.flags().peerUrl());
     succeed(member(0), add);
     learners.add(learner);
-    undo.push(
-        () -> {
-          succeed(member(0), "member remove " + id(learner));
-          learners.removeFirst().close();
-        });
+    undo.push(() -> {
+      succeed(member(0), "member remove " + id(learner));
+      learners.removeFirst().close();
+    });
   }
 
   private void replace() throws Exception {

@@ -83,11 +83,10 @@ final class FaultPlanTest {
     assertThat(faults(5, 3, ALL, 200))
         .filteredOn(fault -> fault instanceof Fault.Part)
         .isNotEmpty()
-        .allSatisfy(
-            fault -> {
-              Fault.Part part = (Fault.Part) fault;
-              assertThat(part.one()).isNotEqualTo(part.other());
-            });
+        .allSatisfy(fault -> {
+          Fault.Part part = (Fault.Part) fault;
+          assertThat(part.one()).isNotEqualTo(part.other());
+        });
   }
 
   private static List<Fault> faults(

@@ -76,11 +76,10 @@ final class LockCallers {
     sendAndAbandon(request, random);
     var lock = LockGrpc.newBlockingStub(any(random)).withDeadlineAfter(TIMEOUT_SECONDS, SECONDS);
     attempt(() -> lock.lock(request))
-        .ifPresent(
-            held -> {
-              sendAndAbandon(request, random);
-              var _ = attempt(() -> check(lease, held, random));
-            });
+        .ifPresent(held -> {
+          sendAndAbandon(request, random);
+          var _ = attempt(() -> check(lease, held, random));
+        });
     var revoke = LeaseRevokeRequest.newBuilder().setID(lease).build();
     var _ = attempt(() -> leases(random).leaseRevoke(revoke));
   }

@@ -77,10 +77,8 @@ final class Operator {
     return new Gson()
         .fromJson(json, ClusterDiagnosis.Result.class).findings().stream()
             .filter(one -> one.severity() != Finding.Severity.info)
-            .filter(
-                one ->
-                    !OF_MACHINE.contains(one.id())
-                        || expected.contains(one.id() + " " + one.member()))
+            .filter(one ->
+                !OF_MACHINE.contains(one.id()) || expected.contains(one.id() + " " + one.member()))
             .toList();
   }
 }

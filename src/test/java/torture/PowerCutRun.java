@@ -87,10 +87,9 @@ final class PowerCutRun {
       } else {
         processes
             .members()
-            .forEach(
-                m ->
-                    errors.add(
-                        "the cluster does not come up; " + m + " said last: " + m.lastLogLines()));
+            .forEach(m ->
+                errors.add(
+                    "the cluster does not come up; " + m + " said last: " + m.lastLogLines()));
       }
       ledger.stop(errors.isEmpty() && nemesis.errors().isEmpty()).forEach(System.out::println);
       faults.summary().forEach(System.out::println);

@@ -72,15 +72,14 @@ final class PowerCutTest {
   /// This run passes if it finds the planted violation.
   @Test
   void aMemberThatDoesNotSyncLosesAcknowledgedWrites() {
-    attempts.requirePass(
-        () -> {
-          var found = torture("--cuts=20", "--seed=1", "--members=1", "--flag=--unsafe-no-fsync");
-          deleteKeptFiles();
-          assertThat(found.kind()).as("output: %s", output).isEqualTo(RunVerdict.Kind.VIOLATION);
-          assertThat(output)
-              .anyMatch(
-                  line -> line.matches("NO: (acknowledged writes are lost|m1 ended by itself).*"));
-          return new RunVerdict(RunVerdict.Kind.PASS, "the planted violation was found");
-        });
+    attempts.requirePass(() -> {
+      var found = torture("--cuts=20", "--seed=1", "--members=1", "--flag=--unsafe-no-fsync");
+      deleteKeptFiles();
+      assertThat(found.kind()).as("output: %s", output).isEqualTo(RunVerdict.Kind.VIOLATION);
+      assertThat(output)
+          .anyMatch(
+              line -> line.matches("NO: (acknowledged writes are lost|m1 ended by itself).*"));
+      return new RunVerdict(RunVerdict.Kind.PASS, "the planted violation was found");
+    });
   }
 }

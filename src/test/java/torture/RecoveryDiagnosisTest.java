@@ -190,10 +190,9 @@ final class RecoveryDiagnosisTest {
   private void start(MemberFlags member, String... more) {
     var settings = Configuration.parse(member.with(more).words().toArray(String[]::new)).settings();
     var node =
-        new FutureTask<>(
-            () ->
-                SampoNode.start(
-                    MemberStartup.runWithRecovery(settings, RecoveryDiagnosisTest::program)));
+        new FutureTask<>(() ->
+            SampoNode.start(
+                MemberStartup.runWithRecovery(settings, RecoveryDiagnosisTest::program)));
     started.put(member, new Started(Thread.ofPlatform().start(node), node));
   }
 

@@ -40,12 +40,11 @@ final class VerifyEtcdTest {
     KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(cluster.member(0).channel());
     AtomicBoolean isStopped = new AtomicBoolean();
     try (ExecutorService otherClient = Executors.newSingleThreadExecutor()) {
-      otherClient.execute(
-          () -> {
-            do {
-              var _ = kv.put(PutRequest.newBuilder().setKey(OTHER_KEY).setValue(OTHER_KEY).build());
-            } while (!isStopped.get());
-          });
+      otherClient.execute(() -> {
+        do {
+          var _ = kv.put(PutRequest.newBuilder().setKey(OTHER_KEY).setValue(OTHER_KEY).build());
+        } while (!isStopped.get());
+      });
       try {
         Attempts.of("VerifyEtcdTest").requirePass(VerifyEtcdTest::attempt);
       } finally {

@@ -140,21 +140,18 @@ public final class Exchange<R> {
   public static <R> ActorRef<Message<R>> start(
       ActorSystem<?> system, String path, @Nullable Duration retry, Context<R> context) {
     Behavior<Message<R>> behavior =
-        Behaviors.withTimers(
-            timers -> {
-              if (retry != null) {
-                timers.startTimerWithFixedDelay(new Retry<>(), retry);
-              }
-              return Behaviors.setup(
-                  actor -> {
-                    var exchange = new Exchange<R>(context, actor.getSelf()::tell);
-                    return Behaviors.receiveMessage(
-                        message -> {
-                          exchange.receive(message);
-                          return Behaviors.same();
-                        });
-                  });
+        Behaviors.withTimers(timers -> {
+          if (retry != null) {
+            timers.startTimerWithFixedDelay(new Retry<>(), retry);
+          }
+          return Behaviors.setup(actor -> {
+            var exchange = new Exchange<R>(context, actor.getSelf()::tell);
+            return Behaviors.receiveMessage(message -> {
+              exchange.receive(message);
+              return Behaviors.same();
             });
+          });
+        });
     return system.systemActorOf(
         Behaviors.supervise(behavior).onFailure(SupervisorStrategy.restart()),
         path.substring("/system/".length()),

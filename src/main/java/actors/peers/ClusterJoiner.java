@@ -114,9 +114,8 @@ public final class ClusterJoiner extends AbstractMatchingBehavior<Message> {
   /// @param leader the leader as this member knows it now; null while it knows none
   public static Behavior<Message> create(
       PeerAddresses addresses, Supplier<@Nullable MemberId> leader) {
-    return Behaviors.withTimers(
-        timers ->
-            Behaviors.setup(context -> new ClusterJoiner(context, timers, addresses, leader)));
+    return Behaviors.withTimers(timers ->
+        Behaviors.setup(context -> new ClusterJoiner(context, timers, addresses, leader)));
   }
 
   @Override
@@ -192,12 +191,11 @@ public final class ClusterJoiner extends AbstractMatchingBehavior<Message> {
                 Collectors.toMap(
                     Function.identity(),
                     node -> blocking.getOrDefault(node, 0) + INTERVALS_WHEN_JOINED));
-    blocking.forEach(
-        (node, intervals) -> {
-          if (intervals >= TIMEOUT_INTERVALS) {
-            cluster.manager().tell(new Down(node.address()));
-          }
-        });
+    blocking.forEach((node, intervals) -> {
+      if (intervals >= TIMEOUT_INTERVALS) {
+        cluster.manager().tell(new Down(node.address()));
+      }
+    });
   }
 
   private static List<Address> leaderFirst(Map<MemberId, String> addresses, MemberId leader) {

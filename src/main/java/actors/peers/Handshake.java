@@ -185,11 +185,10 @@ public final class Handshake extends AbstractMatchingBehavior<Message> {
   /// @param peers connects the actor to its peers, whose refusals it must receive
   public static Behavior<Message> create(
       Context member, Function<ActorContext<Message>, Peers<Rpc>> peers) {
-    return Behaviors.withTimers(
-        timers -> {
-          timers.startTimerWithFixedDelay(Timer.TICK, Duration.ZERO, INTERVAL);
-          return Behaviors.setup(context -> new Handshake(context, member, peers.apply(context)));
-        });
+    return Behaviors.withTimers(timers -> {
+      timers.startTimerWithFixedDelay(Timer.TICK, Duration.ZERO, INTERVAL);
+      return Behaviors.setup(context -> new Handshake(context, member, peers.apply(context)));
+    });
   }
 
   @Override

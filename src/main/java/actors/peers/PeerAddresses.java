@@ -81,11 +81,10 @@ public final class PeerAddresses {
   /// The members at an address, whose host is in the form of Pekko.
   public Stream<MemberId> at(String host, int port) {
     return members.entrySet().stream()
-        .filter(
-            member -> {
-              var address = AddressFromURIString.parse(member.getValue());
-              return address.host().contains(host) && address.port().contains(port);
-            })
+        .filter(member -> {
+          var address = AddressFromURIString.parse(member.getValue());
+          return address.host().contains(host) && address.port().contains(port);
+        })
         .map(Map.Entry::getKey);
   }
 

@@ -28,12 +28,11 @@ public final class EventLoopDispatcher extends AbstractExecutorService {
     @Override
     public ExecutorServiceFactory createExecutorServiceFactory(String id, ThreadFactory threads) {
       return () ->
-          new EventLoopDispatcher(
-              task -> {
-                Thread thread = threads.newThread(task);
-                thread.setName(id);
-                return thread;
-              });
+          new EventLoopDispatcher(task -> {
+            Thread thread = threads.newThread(task);
+            thread.setName(id);
+            return thread;
+          });
     }
   }
 

@@ -86,7 +86,7 @@ final class FileFetch {
 
   /// Takes a response, or drops it if too many wait. Thread-safe.
   void add(Rpc response) {
-    boolean unused = inbox.offer(response);
+    var _ = inbox.offer(response);
   }
 
   /// Makes [#run] fail soon. Thread-safe.
@@ -170,7 +170,7 @@ final class FileFetch {
         .sorted(
             Comparator.comparing((Status one) -> !one.from().equals(last))
                 .thenComparing(one -> one.from().equals(leader))
-                .thenComparing(one -> -one.appliedIndex()))
+                .thenComparingLong(one -> -one.appliedIndex()))
         .map(Status::from)
         .toList();
   }

@@ -285,12 +285,11 @@ public final class SnapshotTransfer {
   /// Starts the actor of the member in `system`. To be called once.
   public static ActorRef<Message> start(ActorSystem<?> system, Context context) {
     Behavior<Message> behavior =
-        Behaviors.withTimers(
-            timers -> {
-              timers.startTimerWithFixedDelay(Timer.TICK, TICK);
-              return Behaviors.setup(
-                  actor -> new SnapshotTransfer(context, actor.getSelf()::tell).behavior());
-            });
+        Behaviors.withTimers(timers -> {
+          timers.startTimerWithFixedDelay(Timer.TICK, TICK);
+          return Behaviors.setup(
+              actor -> new SnapshotTransfer(context, actor.getSelf()::tell).behavior());
+        });
     return system.systemActorOf(
         Behaviors.supervise(behavior).onFailure(SupervisorStrategy.restart()), NAME, DISPATCHER);
   }
@@ -349,12 +348,11 @@ public final class SnapshotTransfer {
         sender.onRequest(request);
       }
       case Progress progress ->
-          withFiles(
-              files -> {
-                // The listener knows one transfer for each member.
-                sender.end(progress.from());
-                files.onProgress(progress);
-              });
+          withFiles(files -> {
+            // The listener knows one transfer for each member.
+            sender.end(progress.from());
+            files.onProgress(progress);
+          });
       case RequestChunk request -> withFiles(files -> files.onRequest(request));
       case Status _, Chunk _ -> receiver.onFileResponse(rpc);
       case Piece piece -> receiver.onPiece(piece);

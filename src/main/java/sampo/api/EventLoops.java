@@ -71,18 +71,16 @@ public final class EventLoops {
 
   private EventLoops(String name, EventLoopGroup group) {
     this.group = group;
-    group.forEach(
-        thread ->
-            thread
-                .terminationFuture()
-                .addListener(
-                    _ -> {
-                      if (!closing) {
-                        broken.completeExceptionally(
-                            new IllegalStateException(
-                                "a thread " + name + " has ended, after an error logged before"));
-                      }
-                    }));
+    group.forEach(thread ->
+        thread
+            .terminationFuture()
+            .addListener(_ -> {
+              if (!closing) {
+                broken.completeExceptionally(
+                    new IllegalStateException(
+                        "a thread " + name + " has ended, after an error logged before"));
+              }
+            }));
   }
 
   /// Starts threads for connections.

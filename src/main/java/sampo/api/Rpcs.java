@@ -160,11 +160,10 @@ public final class Rpcs {
     unary(MaintenanceGrpc.getAlarmMethod(), s -> s.maintenance()::alarm)
         .at("maintenance/alarm")
         .servedWhenWithdrawn(_ -> true)
-        .audited(
-            r ->
-                r.getAction() == AlarmAction.GET
-                    ? null
-                    : about(r.getAlarm().name(), r.getAction().name()));
+        .audited(r ->
+            r.getAction() == AlarmAction.GET
+                ? null
+                : about(r.getAlarm().name(), r.getAction().name()));
     unary(MaintenanceGrpc.getDefragmentMethod(), s -> s.maintenance()::defragment)
         .at("maintenance/defragment")
         .servedWhenWithdrawn(_ -> true)

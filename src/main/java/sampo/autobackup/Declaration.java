@@ -160,11 +160,10 @@ final class Declaration {
   private static long earliestRevision(Timelines.Entry timeline) {
     long end = timeline.candidate().revision();
     return timeline.lineages().stream()
-        .mapToLong(
-            each ->
-                each.origins().isEmpty()
-                    ? each.epochs().getFirst().revision()
-                    : each.origins().getLast().revision())
+        .mapToLong(each ->
+            each.origins().isEmpty()
+                ? each.epochs().getFirst().revision()
+                : each.origins().getLast().revision())
         .reduce(end < 0 ? Long.MAX_VALUE : end, Math::min);
   }
 

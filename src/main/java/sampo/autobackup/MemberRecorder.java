@@ -143,10 +143,9 @@ final class MemberRecorder {
     tokens.addAll(records.tokensOf(cluster.id));
     var current =
         records.newest().stream()
-            .filter(
-                each ->
-                    each.clusterId() == cluster.id
-                        && recorded.equals(new Members(each.addresses(), each.unstarted())));
+            .filter(each ->
+                each.clusterId() == cluster.id
+                    && recorded.equals(new Members(each.addresses(), each.unstarted())));
     return recorded.equals(cluster.members.get()) && current.count() == tokens.size();
   }
 

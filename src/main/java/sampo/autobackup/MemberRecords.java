@@ -134,14 +134,12 @@ public final class MemberRecords {
   public boolean areOneInstallation(long clusterId, long otherId) {
     return all()
         .filter(one -> one.clusterId() == clusterId)
-        .anyMatch(
-            one ->
-                all()
-                    .anyMatch(
-                        other ->
-                            other.clusterId() == otherId
-                                && other.token() == one.token()
-                                && !Collections.disjoint(one.addresses(), other.addresses())));
+        .anyMatch(one ->
+            all()
+                .anyMatch(other ->
+                    other.clusterId() == otherId
+                        && other.token() == one.token()
+                        && !Collections.disjoint(one.addresses(), other.addresses())));
   }
 
   /// The tokens with which the members of a cluster have run.

@@ -242,14 +242,12 @@ final class HelpText {
         subcommands(command).stream().mapToInt(each -> each.name().length()).max().orElse(0);
     var list = new StringBuilder();
     groups(command)
-        .forEach(
-            (title, commands) -> {
-              list.append('\n').append(title).append(":\n");
-              for (var each : commands) {
-                list.append(
-                    wrapped(("  %-" + width + "s  ").formatted(each.name()), summary(each)));
-              }
-            });
+        .forEach((title, commands) -> {
+          list.append('\n').append(title).append(":\n");
+          for (var each : commands) {
+            list.append(wrapped(("  %-" + width + "s  ").formatted(each.name()), summary(each)));
+          }
+        });
     return list.toString();
   }
 

@@ -169,10 +169,9 @@ public final class Main {
   /// Sets the system properties that the JDK and libraries read when they are first used.
   static void setProperties() {
     Stream.of(NETTY, TLS, AWS)
-        .forEach(
-            group ->
-                group.forEach(
-                    (name, value) -> System.setProperty(name, System.getProperty(name, value))));
+        .forEach(group ->
+            group.forEach(
+                (name, value) -> System.setProperty(name, System.getProperty(name, value))));
   }
 
   /// Creates the parser for a command line. For a member and for most client commands it knows no

@@ -53,11 +53,10 @@ final class ManPages {
     arguments("ARGUMENTS", command.positionalParameters());
     arguments("OPTIONS", HelpText.ownOptions(command));
     HelpText.groups(command)
-        .forEach(
-            (title, commands) -> {
-              macro(".SH \"%s\"", title.toUpperCase(Locale.ROOT));
-              commands.forEach(each -> item(name(each) + "(1)", HelpText.summary(each)));
-            });
+        .forEach((title, commands) -> {
+          macro(".SH \"%s\"", title.toUpperCase(Locale.ROOT));
+          commands.forEach(each -> item(name(each) + "(1)", HelpText.summary(each)));
+        });
     HelpText.example(command).ifPresent(line -> macro(".SH EXAMPLE\n%s", escaped(line)));
     macro(".SH \"SEE ALSO\"\n%s", escaped("sampo(1), sampo-options(1), sampo-server(1)"));
     return page.toString();

@@ -172,10 +172,9 @@ record ClusterSettings(
         ": set %s.name to one of %s, or to another name on a node that is only a client"
             .formatted(SECTION, members.keySet());
     String own =
-        host.orElseThrow(
-            () ->
-                new InvalidSettings(
-                    "this actor system has no remoting, so no host tells its member" + remedy));
+        host.orElseThrow(() ->
+            new InvalidSettings(
+                "this actor system has no remoting, so no host tells its member" + remedy));
     var names = membersAt(own::equalsIgnoreCase);
     if (names.isEmpty()) {
       var addresses = resolve.apply(own);

@@ -77,11 +77,10 @@ public final class LocalMember {
     return detached(
         started
             .thenCompose(SampoNode::whenStopped)
-            .exceptionallyCompose(
-                failure ->
-                    started.isCancelled()
-                        ? CompletableFuture.completedStage(null)
-                        : CompletableFuture.failedStage(failure)));
+            .exceptionallyCompose(failure ->
+                started.isCancelled()
+                    ? CompletableFuture.completedStage(null)
+                    : CompletableFuture.failedStage(failure)));
   }
 
   /// Whether the member responds to a linearizable read now.

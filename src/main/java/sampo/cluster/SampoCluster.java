@@ -106,10 +106,8 @@ public final class SampoCluster implements Extension {
             .entrySet()
             .stream()
             .filter(one -> !"application.conf".equals(one.getValue().origin().resource()))
-            .filter(
-                one ->
-                    !seen.hasPath(one.getKey())
-                        || !seen.getValue(one.getKey()).equals(one.getValue()))
+            .filter(one ->
+                !seen.hasPath(one.getKey()) || !seen.getValue(one.getKey()).equals(one.getValue()))
             .map(Map.Entry::getKey)
             .sorted()
             .toList();

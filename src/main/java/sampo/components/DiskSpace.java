@@ -73,7 +73,7 @@ public final class DiskSpace implements AutoCloseable {
     try {
       var space = new DiskSpace(folder, Files.getFileStore(folder), settings, keepsReserve, time);
       if (space.usable() < settings.diskFloor()) {
-        boolean unused = space.reserve.release();
+        var _ = space.reserve.release();
       }
       space.look();
       if (space.usable() < settings.diskFloor()) {
@@ -137,7 +137,7 @@ public final class DiskSpace implements AutoCloseable {
   private void look() {
     long usable = usable();
     if (usable < settings.diskFloor() && !DiskReserve.servesLevelDb()) {
-      boolean unused = reserve.release();
+      var _ = reserve.release();
     } else if (keepsReserve && usable >= 2 * DiskReserve.BYTES + settings.diskFloor()) {
       reserve.hold();
     }

@@ -80,11 +80,10 @@ public record MemberActors(
     parts
         .state()
         .files()
-        .onStall(
-            lasts -> {
-              parts.status().noteStall(DiskWriter.STORE, lasts);
-              actors.raft().tell(new Raft.DiskStall(DiskWriter.STORE, lasts));
-            });
+        .onStall(lasts -> {
+          parts.status().noteStall(DiskWriter.STORE, lasts);
+          actors.raft().tell(new Raft.DiskStall(DiskWriter.STORE, lasts));
+        });
     return new MemberActors(system, actors.raft(), actors.applier(), contacts, transfer.join());
   }
 

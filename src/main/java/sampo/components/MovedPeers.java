@@ -40,13 +40,12 @@ final class MovedPeers {
             .noneMatch(known::contains)) {
       var flags = settings.initialCluster().members();
       NodeConfig.addresses(members)
-          .forEach(
-              (member, old) -> {
-                var urls = flags.get(String.valueOf(names.apply(member)));
-                if (urls != null) {
-                  moves.put(member, new Move(old, NodeConfig.address(urls.getFirst())));
-                }
-              });
+          .forEach((member, old) -> {
+            var urls = flags.get(String.valueOf(names.apply(member)));
+            if (urls != null) {
+              moves.put(member, new Move(old, NodeConfig.address(urls.getFirst())));
+            }
+          });
     }
     return new MovedPeers(moves);
   }

@@ -202,13 +202,12 @@ public final class NodeConfig {
     Map<MemberId, String> addresses = new LinkedHashMap<>();
     members
         .peerUrls()
-        .forEach(
-            (id, urls) -> {
-              String address = firstAddress(id, urls);
-              if (address != null) {
-                addresses.put(id, address);
-              }
-            });
+        .forEach((id, urls) -> {
+          String address = firstAddress(id, urls);
+          if (address != null) {
+            addresses.put(id, address);
+          }
+        });
     return addresses;
   }
 

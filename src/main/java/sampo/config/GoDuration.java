@@ -12,9 +12,7 @@ public final class GoDuration {
   public static Duration parse(String text) {
     return Durations.tryParse(text)
         .filter(_ -> !text.contains("d") && !text.contains("w"))
-        .orElseThrow(
-            () ->
-                new InvalidSettings(
-                    "'%s' is not a time such as 300ms, 5s or 1h30m".formatted(text)));
+        .orElseThrow(() ->
+            new InvalidSettings("'%s' is not a time such as 300ms, 5s or 1h30m".formatted(text)));
   }
 }

@@ -55,10 +55,9 @@ public record InitialCluster(
         .flatMap(List::stream)
         .filter(url -> !seen.add(url))
         .findFirst()
-        .ifPresent(
-            url -> {
-              throw new InvalidSettings("--initial-cluster has duplicate url: " + url);
-            });
+        .ifPresent(url -> {
+          throw new InvalidSettings("--initial-cluster has duplicate url: " + url);
+        });
     members = Collections.unmodifiableMap(copy);
   }
 

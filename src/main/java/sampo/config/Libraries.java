@@ -138,7 +138,7 @@ public record Libraries(List<String> errors, List<String> doubts) {
         }
       }
     } catch (IOException unreadable) {
-      return Map.of();
+      return new HashMap<>();
     }
     return versions;
   }

@@ -22,13 +22,11 @@ final class ListenPeerUrls {
     Comparator<HttpUrl> order =
         Comparator.<HttpUrl, Boolean>comparing(url -> url.port() != advertised.port())
             .thenComparing(url -> url.secure() != advertised.secure())
-            .thenComparing(
-                url ->
-                    HostAddresses.of(url.host()).stream()
-                        .noneMatch(a -> a.isAnyLocalAddress() || wanted.contains(a)))
-            .thenComparing(
-                url ->
-                    HostAddresses.of(url.host()).stream().allMatch(InetAddress::isLoopbackAddress));
+            .thenComparing(url ->
+                HostAddresses.of(url.host()).stream()
+                    .noneMatch(a -> a.isAnyLocalAddress() || wanted.contains(a)))
+            .thenComparing(url ->
+                HostAddresses.of(url.host()).stream().allMatch(InetAddress::isLoopbackAddress));
     return urls.stream().sorted(order).toList();
   }
 }

@@ -311,10 +311,9 @@ public record Settings(
     var unixSockets =
         listenPeerUrls.stream()
             .filter(HttpUrl::isLoopbackForUnix)
-            .map(
-                url ->
-                    "%s: members cannot use Unix sockets, so this one listens at 127.0.0.1:%d"
-                        .formatted(url, url.port()));
+            .map(url ->
+                "%s: members cannot use Unix sockets, so this one listens at 127.0.0.1:%d"
+                    .formatted(url, url.port()));
     return Stream.of(
             certificates.flatMap(Optional::stream),
             unheard,
@@ -385,14 +384,13 @@ public record Settings(
   private static void requireOnePeerUrl(InitialCluster cluster) {
     cluster
         .members()
-        .forEach(
-            (name, urls) -> {
-              if (urls.size() > 1) {
-                throw new InvalidSettings(
-                    "--initial-cluster: members know each other by one URL, and %s has %s"
-                        .formatted(name, join(urls)));
-              }
-            });
+        .forEach((name, urls) -> {
+          if (urls.size() > 1) {
+            throw new InvalidSettings(
+                "--initial-cluster: members know each other by one URL, and %s has %s"
+                    .formatted(name, join(urls)));
+          }
+        });
   }
 
   private static void requireTimes(Duration heartbeatInterval, Duration electionTimeout) {

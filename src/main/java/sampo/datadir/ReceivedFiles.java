@@ -189,11 +189,10 @@ final class ReceivedFiles implements FileTransfer.Target {
       awaitAllBut(SYNCS - 1);
       unsyncedBytes = 0;
       running.add(
-          threads.submit(
-              () -> {
-                task.run();
-                return null;
-              }));
+          threads.submit(() -> {
+            task.run();
+            return null;
+          }));
     }
 
     private void awaitAllBut(int tasks) throws IOException {

@@ -94,15 +94,14 @@ public final class SentFiles implements FileTransfer.Source, AutoCloseable {
   private View link(LevelDbImage database) throws IOException {
     database.prepare();
     var taken = new CompletableFuture<View>();
-    whenSynced.accept(
-        view -> {
-          try {
-            database.take();
-            taken.complete(view);
-          } catch (IOException | RuntimeException failed) {
-            taken.completeExceptionally(failed);
-          }
-        });
+    whenSynced.accept(view -> {
+      try {
+        database.take();
+        taken.complete(view);
+      } catch (IOException | RuntimeException failed) {
+        taken.completeExceptionally(failed);
+      }
+    });
     try {
       return taken.get();
     } catch (ExecutionException failed) {

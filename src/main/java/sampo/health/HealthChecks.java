@@ -155,9 +155,8 @@ public final class HealthChecks {
           var status = parts.status().status();
           status.voters().stream()
               .filter(voter -> !voter.equals(status.self()))
-              .forEach(
-                  voter ->
-                      set.of(parts.leaderHistory().isConnected(voter) ? 1 : 0, hex(voter.value())));
+              .forEach(voter ->
+                  set.of(parts.leaderHistory().isConnected(voter) ? 1 : 0, hex(voter.value())));
         },
         "From");
   }
@@ -318,13 +317,12 @@ public final class HealthChecks {
   private String successor() {
     var status = parts.status().status();
     return members.get().stream()
-        .filter(
-            member -> {
-              var id = new MemberId(member.getID());
-              return !id.equals(status.self())
-                  && status.voters().contains(id)
-                  && parts.leaderHistory().isConnected(id);
-            })
+        .filter(member -> {
+          var id = new MemberId(member.getID());
+          return !id.equals(status.self())
+              && status.voters().contains(id)
+              && parts.leaderHistory().isConnected(id);
+        })
         .map(Member::getName)
         .findFirst()
         .orElse("");

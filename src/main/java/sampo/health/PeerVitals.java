@@ -75,17 +75,15 @@ final class PeerVitals {
     for (MemberId peer : peers) {
       var _ =
           request(peer, REPORT)
-              .thenCompose(
-                  json ->
-                      json.isEmpty()
-                          ? request(peer, "member")
-                          : CompletableFuture.completedFuture(json))
-              .thenAccept(
-                  json ->
-                      latest.merge(
-                          peer,
-                          new Vitals.Report(parse(json), nanos),
-                          (one, other) -> one.askedNanos() - other.askedNanos() > 0 ? one : other));
+              .thenCompose(json ->
+                  json.isEmpty()
+                      ? request(peer, "member")
+                      : CompletableFuture.completedFuture(json))
+              .thenAccept(json ->
+                  latest.merge(
+                      peer,
+                      new Vitals.Report(parse(json), nanos),
+                      (one, other) -> one.askedNanos() - other.askedNanos() > 0 ? one : other));
     }
   }
 

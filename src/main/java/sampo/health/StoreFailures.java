@@ -62,11 +62,10 @@ public final class StoreFailures {
         parts
             .time()
             .orTimeout(raise(failure), TIMEOUT)
-            .whenComplete(
-                (_, _) -> {
-                  parts.status().fail(reason);
-                  stop.run();
-                });
+            .whenComplete((_, _) -> {
+              parts.status().fail(reason);
+              stop.run();
+            });
   }
 
   private CompletableFuture<?> raise(BackendException failure) {

@@ -74,14 +74,13 @@ final class Jdks {
             directories.stream().flatMap(Jdks::homesIn))
         .filter(home -> version(home) >= TestMember.JAVA)
         .min(Comparator.comparingInt(Jdks::version))
-        .orElseThrow(
-            () ->
-                new IllegalStateException(
-                    ("the member of @Sampo needs a JDK %d, and the tests run on Java %d. Install"
-                            + " one, and set the environment variable %s to its directory unless"
-                            + " it is in one of %s")
-                        .formatted(
-                            TestMember.JAVA, Runtime.version().feature(), VARIABLE, directories)));
+        .orElseThrow(() ->
+            new IllegalStateException(
+                ("the member of @Sampo needs a JDK %d, and the tests run on Java %d. Install"
+                        + " one, and set the environment variable %s to its directory unless"
+                        + " it is in one of %s")
+                    .formatted(
+                        TestMember.JAVA, Runtime.version().feature(), VARIABLE, directories)));
   }
 
   private static Stream<Path> homesIn(Path directory) {

@@ -283,7 +283,7 @@ public final class MemoryBudget {
       callbacks.add(claim.granted);
       queueNext(claim.account);
     }
-    return callbacks;
+    return List.copyOf(callbacks);
   }
 
   /// Takes memory until [#giveBack].
@@ -384,14 +384,13 @@ public final class MemoryBudget {
             .collect(Collectors.groupingBy(claim -> claim.flow))
             .values()
             .stream()
-            .map(
-                claims ->
-                    new Backlog.Delay(
-                        claims.getFirst().flow,
-                        Priority.BULK,
-                        claims.size(),
-                        claims.stream().mapToLong(claim -> claim.bytes).sum(),
-                        now - claims.getFirst().since))
+            .map(claims ->
+                new Backlog.Delay(
+                    claims.getFirst().flow,
+                    Priority.BULK,
+                    claims.size(),
+                    claims.stream().mapToLong(claim -> claim.bytes).sum(),
+                    now - claims.getFirst().since))
             .sorted(Comparator.comparingLong(Backlog.Delay::nanos).reversed());
     return new Backlog(delays.toList(), delayed, waitedNanos, 0);
   }

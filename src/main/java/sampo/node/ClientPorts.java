@@ -156,14 +156,13 @@ final class ClientPorts implements AutoCloseable {
         .collect(Collectors.groupingBy(PortCheck::address, LinkedHashMap::new, toList()))
         .entrySet()
         .stream()
-        .map(
-            shared -> {
-              var secure = shared.getValue().stream().filter(HttpUrl::secure).findFirst();
-              return new Port.Socket(
-                  shared.getKey(),
-                  secure.map(parts.certificates()::clients).orElse(null),
-                  !shared.getValue().stream().allMatch(HttpUrl::secure));
-            })
+        .map(shared -> {
+          var secure = shared.getValue().stream().filter(HttpUrl::secure).findFirst();
+          return new Port.Socket(
+              shared.getKey(),
+              secure.map(parts.certificates()::clients).orElse(null),
+              !shared.getValue().stream().allMatch(HttpUrl::secure));
+        })
         .toList();
   }
 

@@ -121,11 +121,10 @@ final class PeerSurvey implements AutoCloseable {
     ActorSystem<Void> started = ActorSystem.create(Behaviors.empty(), NodeConfig.SYSTEM, setup);
     StalledConnections.abortAtEndOf(started);
     Behavior<AskProtocol.Ask> responder =
-        Behaviors.receiveMessage(
-            ask -> {
-              ask.replyTo().tell(own.get().encode(Announcement.in(ask).capabilities()));
-              return Behaviors.same();
-            });
+        Behaviors.receiveMessage(ask -> {
+          ask.replyTo().tell(own.get().encode(Announcement.in(ask).capabilities()));
+          return Behaviors.same();
+        });
     var _ = started.systemActorOf(responder, AskProtocol.NAME, Props.empty());
     return started;
   }
@@ -207,15 +206,13 @@ final class PeerSurvey implements AutoCloseable {
     var asked = new LinkedHashMap<String, CompletableFuture<AskProtocol.Answer>>();
     addresses.forEach(address -> asked.put(address, askOne(system, inPekko(address))));
     var responses = new LinkedHashMap<String, Standing>();
-    asked.forEach(
-        (address, response) ->
-            responses.put(address, response.handle((each, _) -> Standing.decode(each)).join()));
-    responses.forEach(
-        (address, standing) -> {
-          if (standing instanceof Standing.Silent) {
-            reconnect(system, inPekko(address));
-          }
-        });
+    asked.forEach((address, response) ->
+        responses.put(address, response.handle((each, _) -> Standing.decode(each)).join()));
+    responses.forEach((address, standing) -> {
+      if (standing instanceof Standing.Silent) {
+        reconnect(system, inPekko(address));
+      }
+    });
     return responses;
   }
 

@@ -27,13 +27,12 @@ final class Readiness {
     if (!ready.isDone() && published.getAsBoolean() && reading.compareAndSet(false, true)) {
       var _ =
           read.get()
-              .whenComplete(
-                  (_, failure) -> {
-                    reading.set(false);
-                    if (failure == null) {
-                      ready.complete(null);
-                    }
-                  });
+              .whenComplete((_, failure) -> {
+                reading.set(false);
+                if (failure == null) {
+                  ready.complete(null);
+                }
+              });
     }
   }
 

@@ -91,16 +91,15 @@ record PeerChannels(
     var _ =
         server
             .handshakeFuture()
-            .addListener(
-                handshake -> {
-                  if (handshake.isSuccess()) {
-                    tls.compareAddress(remote, server.engine().getSession());
-                    accepted.accept(ready);
-                  } else if (handshake.cause() instanceof SSLException refused
-                      && !HandshakeFailure.isBrokenConnection(refused)) {
-                    refusals.connection(remote, PeerTls.explain(refused));
-                  }
-                });
+            .addListener(handshake -> {
+              if (handshake.isSuccess()) {
+                tls.compareAddress(remote, server.engine().getSession());
+                accepted.accept(ready);
+              } else if (handshake.cause() instanceof SSLException refused
+                  && !HandshakeFailure.isBrokenConnection(refused)) {
+                refusals.connection(remote, PeerTls.explain(refused));
+              }
+            });
   }
 
   /// Connects to another process, at the first of its addresses that accepts. To be called on the
@@ -129,24 +128,22 @@ record PeerChannels(
     channel.pipeline().addLast(gate, socket);
     return stage(thread.loop().register(channel))
         .thenRun(() -> addresses.dialing().accept(channel, address))
-        .thenCompose(
-            _ ->
-                stage(
-                    connect.localAddress().isDefined()
-                        ? channel.connect(remote, connect.localAddress().get())
-                        : channel.connect(remote)))
+        .thenCompose(_ ->
+            stage(
+                connect.localAddress().isDefined()
+                    ? channel.connect(remote, connect.localAddress().get())
+                    : channel.connect(remote)))
         .thenCompose(_ -> secure(Ready.of(channel, socket), connect.remoteAddress()))
-        .whenComplete(
-            (_, failure) -> {
-              if (failure != null) {
-                var _ = channel.close();
-                if (tls != null && failure.getCause() instanceof ConnectException) {
-                  tls.isDown(connect.remoteAddress());
-                }
-              } else {
-                clients.connected(peer, channel);
-              }
-            });
+        .whenComplete((_, failure) -> {
+          if (failure != null) {
+            var _ = channel.close();
+            if (tls != null && failure.getCause() instanceof ConnectException) {
+              tls.isDown(connect.remoteAddress());
+            }
+          } else {
+            clients.connected(peer, channel);
+          }
+        });
   }
 
   /// The handshake begins only when the peer has accepted the connection, so that the attempts to
@@ -158,25 +155,23 @@ record PeerChannels(
     var client = tls.client(peer.getHostString(), peer.getPort());
     ready.channel().pipeline().addFirst(client, tls.failuresOf(peer));
     return stage(client.handshakeFuture())
-        .thenCompose(
-            _ ->
-                tls.isImpostor(peer.getHostString(), peer.getPort(), client.engine().getSession())
-                    ? CompletableFuture.failedFuture(
-                        new SSLException("an application is at the address of a member"))
-                    : CompletableFuture.completedFuture(ready));
+        .thenCompose(_ ->
+            tls.isImpostor(peer.getHostString(), peer.getPort(), client.engine().getSession())
+                ? CompletableFuture.failedFuture(
+                    new SSLException("an application is at the address of a member"))
+                : CompletableFuture.completedFuture(ready));
   }
 
   private static CompletableFuture<?> stage(Future<?> netty) {
     var stage = new CompletableFuture<Future<?>>();
     var _ =
-        netty.addListener(
-            done -> {
-              if (done.isSuccess()) {
-                stage.complete(done);
-              } else {
-                stage.completeExceptionally(done.cause());
-              }
-            });
+        netty.addListener(done -> {
+          if (done.isSuccess()) {
+            stage.complete(done);
+          } else {
+            stage.completeExceptionally(done.cause());
+          }
+        });
     return stage;
   }
 }

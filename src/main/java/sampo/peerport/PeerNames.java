@@ -108,14 +108,13 @@ final class PeerNames {
       }
       var _ =
           lookUp()
-              .whenComplete(
-                  (addresses, failure) -> {
-                    if (failure != null) {
-                      var _ = time.schedule(WAIT, loop, () -> confirm(channel, address));
-                    } else if (!addresses.contains(address)) {
-                      var _ = channel.close();
-                    }
-                  });
+              .whenComplete((addresses, failure) -> {
+                if (failure != null) {
+                  var _ = time.schedule(WAIT, loop, () -> confirm(channel, address));
+                } else if (!addresses.contains(address)) {
+                  var _ = channel.close();
+                }
+              });
     }
   }
 }

@@ -204,15 +204,14 @@ final class PeerPort extends AbstractActorWithTimers {
   private <T> void await(Tcp.Command command, CompletionStage<T> result, Function<T, Record> next) {
     ActorRef self = getSelf();
     ActorRef commander = getSender();
-    result.whenComplete(
-        (value, failure) -> {
-          if (failure == null) {
-            self.tell(next.apply(value), self);
-          } else {
-            var cause = failure instanceof CompletionException ? failure.getCause() : failure;
-            commander.tell(command.failureMessage().withCause(cause), self);
-          }
-        });
+    result.whenComplete((value, failure) -> {
+      if (failure == null) {
+        self.tell(next.apply(value), self);
+      } else {
+        var cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        commander.tell(command.failureMessage().withCause(cause), self);
+      }
+    });
   }
 
   /// `StalledConnections` finds the actors by their names.

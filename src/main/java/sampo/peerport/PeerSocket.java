@@ -55,14 +55,13 @@ final class PeerSocket extends SimpleChannelInboundHandler<ByteBuf> {
   static void abort(Channel channel) {
     channel
         .eventLoop()
-        .execute(
-            () -> {
-              if (channel.isOpen()) {
-                channel.config().setOption(ChannelOption.SO_LINGER, 0);
-                // From the first handler on, so that TLS does not wait to send its last message.
-                var _ = channel.pipeline().firstContext().close();
-              }
-            });
+        .execute(() -> {
+          if (channel.isOpen()) {
+            channel.config().setOption(ChannelOption.SO_LINGER, 0);
+            // From the first handler on, so that TLS does not wait to send its last message.
+            var _ = channel.pipeline().firstContext().close();
+          }
+        });
   }
 
   void register(ActorRef reader) {
@@ -79,11 +78,10 @@ final class PeerSocket extends SimpleChannelInboundHandler<ByteBuf> {
     var _ =
         channel
             .writeAndFlush(wrap(write.data()))
-            .addListener(
-                written ->
-                    writer.tell(
-                        written.isSuccess() ? write.ack() : failure(written.cause()),
-                        ActorRef.noSender()));
+            .addListener(written ->
+                writer.tell(
+                    written.isSuccess() ? write.ack() : failure(written.cause()),
+                    ActorRef.noSender()));
   }
 
   /// Remoting writes one or more frames, each as two arrays: its length and its content. Joining

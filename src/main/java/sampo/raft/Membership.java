@@ -98,14 +98,13 @@ public record Membership(
   /// These members as a proposal contains them.
   public List<ClusterMember> encode() {
     return members().stream()
-        .map(
-            id ->
-                ClusterMember.newBuilder()
-                    .setId(id.value())
-                    .addAllPeerUrls(urlsOf(id))
-                    .setIsLearner(!isVoter(id))
-                    .setIsJoining(joining.contains(id))
-                    .build())
+        .map(id ->
+            ClusterMember.newBuilder()
+                .setId(id.value())
+                .addAllPeerUrls(urlsOf(id))
+                .setIsLearner(!isVoter(id))
+                .setIsJoining(joining.contains(id))
+                .build())
         .toList();
   }
 

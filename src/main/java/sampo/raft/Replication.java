@@ -85,7 +85,7 @@ public final class Replication {
   public @Nullable MemberId furthest(Predicate<MemberId> responds) {
     return membership.voters().stream()
         .filter(voter -> !voter.equals(self) && responds.test(voter))
-        .max(Comparator.comparing(voter -> of(voter).matchIndex()))
+        .max(Comparator.comparingLong(voter -> of(voter).matchIndex()))
         .orElse(null);
   }
 }

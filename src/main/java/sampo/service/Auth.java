@@ -177,11 +177,10 @@ public final class Auth {
     return raftRequests
         .read(new DeferredRead<>(() -> member.permissions().state(), Runnable::run))
         .thenCompose(state -> authenticate(request, isRight, state))
-        .exceptionallyCompose(
-            failure ->
-                attempts > 1 && isOutdated(failure)
-                    ? authenticate(request, isRight, attempts - 1)
-                    : CompletableFuture.failedFuture(Failures.cause(failure)));
+        .exceptionallyCompose(failure ->
+            attempts > 1 && isOutdated(failure)
+                ? authenticate(request, isRight, attempts - 1)
+                : CompletableFuture.failedFuture(Failures.cause(failure)));
   }
 
   private static boolean isOutdated(Throwable failure) {
@@ -370,11 +369,10 @@ public final class Auth {
             Proposal.newBuilder().setRoleGrantPermission(request),
             caller,
             header -> AuthRoleGrantPermissionResponse.newBuilder().setHeader(header).build())
-        .thenCompose(
-            response ->
-                copies(revoke) > 1
-                    ? revokeFirst(revoke, inside).thenCompose(_ -> grantPermission(request, inside))
-                    : CompletableFuture.completedFuture(response));
+        .thenCompose(response ->
+            copies(revoke) > 1
+                ? revokeFirst(revoke, inside).thenCompose(_ -> grantPermission(request, inside))
+                : CompletableFuture.completedFuture(response));
   }
 
   /// Revokes all permissions that the role has for exactly this range ([#copies]).
@@ -382,11 +380,10 @@ public final class Auth {
       AuthRoleRevokePermissionRequest request, Caller caller) {
     boolean hadDuplicates = copies(request) > 1;
     return revokeFirst(request, caller)
-        .thenCompose(
-            response ->
-                hadDuplicates && copies(request) > 0
-                    ? revokePermission(request, Caller.inside(caller.thread()))
-                    : CompletableFuture.completedFuture(response));
+        .thenCompose(response ->
+            hadDuplicates && copies(request) > 0
+                ? revokePermission(request, Caller.inside(caller.thread()))
+                : CompletableFuture.completedFuture(response));
   }
 
   /// How often a role lists a range. Only a role from a backup of etcd can list it more than once.

@@ -3,8 +3,9 @@ package sampo.service;
 import actors.exchange.Exchange;
 import actors.exchange.HashProtocol.HashQuestion;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -76,7 +77,7 @@ public final class Comparison {
       throws InterruptedException {
     StoreReport before = context.hashes().now(own);
     BlockingQueue<Optional<Response>> responses = new LinkedBlockingQueue<>();
-    Set<CompletableFuture<StoreReport>> asked = new HashSet<>();
+    List<CompletableFuture<StoreReport>> asked = new ArrayList<>();
     Set<MemberId> others = context.others().get();
     others.forEach(other -> asked.add(ask(other, before, own, responses)));
     var timer =

@@ -237,14 +237,13 @@ public final class Kv {
             ? member.views().get().readSmall(read.query, member.limits().inlineReadKeys(), maxBytes)
             : null;
     if (response == null) {
-      throw new PostponedRead(
-          result ->
-              LargeRead.start(
-                  member,
-                  caller,
-                  () -> open(read, caller),
-                  large -> finish(read, large, received, began),
-                  (CompletableFuture<R>) result));
+      throw new PostponedRead(result ->
+          LargeRead.start(
+              member,
+              caller,
+              () -> open(read, caller),
+              large -> finish(read, large, received, began),
+              (CompletableFuture<R>) result));
     }
     return finish(read, response, received, began);
   }

@@ -109,14 +109,13 @@ public final class Leases {
     var question = new LeaseQuestion(LeaseQuestion.Kind.TIME_TO_LIVE, request.getID());
     return raftRequests
         .admit(caller, AccessCheck::requireUser, _ -> ask(question))
-        .thenCompose(
-            answer ->
-                switch (answer) {
-                  case LeaseAnswer.Alive alive -> withKeys(request, alive, caller);
-                  case LeaseAnswer.Gone _, LeaseAnswer.Busy _ ->
-                      CompletableFuture.completedFuture(
-                          timeToLive(request.getID()).setTTL(UNKNOWN).build());
-                });
+        .thenCompose(answer ->
+            switch (answer) {
+              case LeaseAnswer.Alive alive -> withKeys(request, alive, caller);
+              case LeaseAnswer.Gone _, LeaseAnswer.Busy _ ->
+                  CompletableFuture.completedFuture(
+                      timeToLive(request.getID()).setTTL(UNKNOWN).build());
+            });
   }
 
   private CompletableFuture<LeaseTimeToLiveResponse> withKeys(
@@ -149,22 +148,20 @@ public final class Leases {
   public CompletableFuture<LeaseLeasesResponse> leases(LeaseLeasesRequest request, Caller caller) {
     return raftRequests
         .admit(caller, AccessCheck::requireUser, _ -> raftRequests.confirm())
-        .thenCompose(
-            _ -> {
-              var ids = new CompletableFuture<List<Long>>();
-              context.lessor.accept(new Lessor.AskAll(ids));
-              return ids;
-            })
-        .thenApply(
-            all ->
-                member
-                    .permissions()
-                    .read(
-                        caller,
-                        check ->
-                            all.forEach(
-                                id -> RequestRules.checkLeaseRead(check, context.table.keys(id))),
-                        () -> list(all)));
+        .thenCompose(_ -> {
+          var ids = new CompletableFuture<List<Long>>();
+          context.lessor.accept(new Lessor.AskAll(ids));
+          return ids;
+        })
+        .thenApply(all ->
+            member
+                .permissions()
+                .read(
+                    caller,
+                    check ->
+                        all.forEach(
+                            id -> RequestRules.checkLeaseRead(check, context.table.keys(id))),
+                    () -> list(all)));
   }
 
   private LeaseLeasesResponse list(List<Long> ids) {
@@ -185,12 +182,11 @@ public final class Leases {
       return CompletableFuture.failedFuture(stopped);
     }
     return renew(request.getID(), caller)
-        .thenApply(
-            answer ->
-                switch (answer) {
-                  case LeaseAnswer.Alive alive -> response.setTTL(alive.ttl()).build();
-                  case LeaseAnswer.Gone _, LeaseAnswer.Busy _ -> response.build();
-                });
+        .thenApply(answer ->
+            switch (answer) {
+              case LeaseAnswer.Alive alive -> response.setTTL(alive.ttl()).build();
+              case LeaseAnswer.Gone _, LeaseAnswer.Busy _ -> response.build();
+            });
   }
 
   /// A renewal is not in the log, so no member checks it when it is applied. If the permission

@@ -162,15 +162,14 @@ public final class Members {
         add(
                 MemberAddRequest.newBuilder().addAllPeerURLs(peerUrls).build(),
                 Caller.inside(Runnable::run))
-            .whenComplete(
-                (_, refusal) -> {
-                  if (refusal == null) {
-                    LOGGER.info("the process at {} has asked to join, and was added", peerUrls);
-                  } else {
-                    LOGGER.info(
-                        "the process at {} cannot join yet: {}", peerUrls, refusal.getMessage());
-                  }
-                });
+            .whenComplete((_, refusal) -> {
+              if (refusal == null) {
+                LOGGER.info("the process at {} has asked to join, and was added", peerUrls);
+              } else {
+                LOGGER.info(
+                    "the process at {} cannot join yet: {}", peerUrls, refusal.getMessage());
+              }
+            });
   }
 
   /// Removes this member from the cluster, for a process that ends for good. Fails as [#remove].

@@ -105,14 +105,13 @@ final class StaleLogins {
 
   private static <R> void complete(CompletableFuture<R> response, CompletableFuture<R> outcome) {
     var _ =
-        outcome.whenComplete(
-            (value, failure) -> {
-              if (failure == null) {
-                response.complete(value);
-              } else {
-                response.completeExceptionally(Failures.cause(failure));
-              }
-            });
+        outcome.whenComplete((value, failure) -> {
+          if (failure == null) {
+            response.complete(value);
+          } else {
+            response.completeExceptionally(Failures.cause(failure));
+          }
+        });
   }
 
   private CompletableFuture<AuthenticateResponse> check(
@@ -125,21 +124,20 @@ final class StaleLogins {
     var during = leaderless;
     return isRight
         .apply(user)
-        .thenApply(
-            right -> {
-              if (!right || user == null) {
-                throw EtcdError.STALE_AUTH_FAILED.exception();
-              }
-              if (!StaleTokens.mayHaveOne(user, state)) {
-                throw EtcdError.STALE_AUTH_DENIED.exception();
-              }
-              long end = nowNanos + TOKEN_TTL.toNanos();
-              BooleanSupplier lasts =
-                  () -> during != null && during.equals(outage()) && nowNanos - end < 0;
-              return AuthenticateResponse.newBuilder()
-                  .setHeader(headers.get())
-                  .setToken(permissions.staleTokens().issue(user, lasts))
-                  .build();
-            });
+        .thenApply(right -> {
+          if (!right || user == null) {
+            throw EtcdError.STALE_AUTH_FAILED.exception();
+          }
+          if (!StaleTokens.mayHaveOne(user, state)) {
+            throw EtcdError.STALE_AUTH_DENIED.exception();
+          }
+          long end = nowNanos + TOKEN_TTL.toNanos();
+          BooleanSupplier lasts =
+              () -> during != null && during.equals(outage()) && nowNanos - end < 0;
+          return AuthenticateResponse.newBuilder()
+              .setHeader(headers.get())
+              .setToken(permissions.staleTokens().issue(user, lasts))
+              .build();
+        });
   }
 }

@@ -88,11 +88,10 @@ public final class Watches implements AutoCloseable {
     var end = timer.every("the end of a poll", wait, () -> caller.thread().execute(poll::end));
     caller.thread().execute(() -> onceCaughtUp(caller, () -> poll.start(request)));
     return poll.answer()
-        .whenComplete(
-            (_, _) -> {
-              end.cancel();
-              member.memory().giveBackLasting(ClientMemory.CALL_BYTES, caller.address());
-            });
+        .whenComplete((_, _) -> {
+          end.cancel();
+          member.memory().giveBackLasting(ClientMemory.CALL_BYTES, caller.address());
+        });
   }
 
   /// Runs a step on the caller's thread. If the caller has a token that this member does not know

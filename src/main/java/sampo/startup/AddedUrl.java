@@ -24,11 +24,10 @@ public final class AddedUrl {
       HttpUrl own, Collection<Standing> peers, Function<String, List<InetAddress>> resolver) {
     var same =
         peers.stream()
-            .flatMap(
-                one ->
-                    one instanceof Standing.Serving peer && peer.hasLeader()
-                        ? peer.list().getMembersList().stream()
-                        : Stream.empty())
+            .flatMap(one ->
+                one instanceof Standing.Serving peer && peer.hasLeader()
+                    ? peer.list().getMembersList().stream()
+                    : Stream.empty())
             .filter(member -> member.getName().isEmpty())
             .flatMap(member -> HttpUrl.firstOf(member.getPeerURLsList()).stream())
             .distinct()

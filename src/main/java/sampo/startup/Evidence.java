@@ -173,9 +173,8 @@ record Evidence(
   /// The reports of all members that have one, with that of this member, by address.
   List<StartupReport> reports() {
     return members().stream()
-        .flatMap(
-            each ->
-                each.equals(flags.address()) ? Stream.of(report(false)) : reportAt(each).stream())
+        .flatMap(each ->
+            each.equals(flags.address()) ? Stream.of(report(false)) : reportAt(each).stream())
         .toList();
   }
 

@@ -64,13 +64,12 @@ final class RecoveryRules {
   /// Whether the flags of any member ask for a recovery, so that none may bootstrap on its own.
   static boolean isWanted(Evidence evidence) {
     return evidence.reports().stream()
-        .anyMatch(
-            each ->
-                each.givesWay() != null
-                    || (each.powers().restores()
-                        && (each.powers().bootstraps()
-                            || each.backups().mayExist()
-                            || !each.powers().declaration().isEmpty())));
+        .anyMatch(each ->
+            each.givesWay() != null
+                || (each.powers().restores()
+                    && (each.powers().bootstraps()
+                        || each.backups().mayExist()
+                        || !each.powers().declaration().isEmpty())));
   }
 
   static Decision decide(Evidence evidence) {
@@ -107,43 +106,38 @@ final class RecoveryRules {
   private Optional<Decision> unreadLocation(boolean acceptsLoss) {
     var unread =
         reports.stream()
-            .filter(
-                each ->
-                    each.backups().status() != Backups.Status.READ
-                        && !(acceptsLoss && each.backups().status() == Backups.Status.UNREADABLE)
-                        && !isReadElsewhere(each.backups()));
+            .filter(each ->
+                each.backups().status() != Backups.Status.READ
+                    && !(acceptsLoss && each.backups().status() == Backups.Status.UNREADABLE)
+                    && !isReadElsewhere(each.backups()));
     return unread
         .max(Comparator.comparing(this::isThis))
-        .map(
-            each ->
-                each.backups().status() == Backups.Status.UNREAD
-                    ? Wait.forOthers(List.of(each.address()))
-                    : Cause.LOCATION.waits(
-                        List.of(each.address()),
-                        NO_BOOTSTRAP + "at %s, %s may have backups, and cannot be read: %s",
-                        each.name(),
-                        each.backups().location(),
-                        each.backups().problem()));
+        .map(each ->
+            each.backups().status() == Backups.Status.UNREAD
+                ? Wait.forOthers(List.of(each.address()))
+                : Cause.LOCATION.waits(
+                    List.of(each.address()),
+                    NO_BOOTSTRAP + "at %s, %s may have backups, and cannot be read: %s",
+                    each.name(),
+                    each.backups().location(),
+                    each.backups().problem()));
   }
 
   private boolean isReadElsewhere(Backups backups) {
     return backups.isBucket()
         && reports.stream()
             .map(StartupReport::backups)
-            .anyMatch(
-                each ->
-                    each.status() == Backups.Status.READ
-                        && each.location().equals(backups.location()));
+            .anyMatch(each ->
+                each.status() == Backups.Status.READ && each.location().equals(backups.location()));
   }
 
   private long firstRevision() {
     return BUMP
         + reports.stream()
-            .mapToLong(
-                each ->
-                    Math.max(
-                        each.backups().highestRevision(flags),
-                        each.data().map(DataState::revision).orElse(0L)))
+            .mapToLong(each ->
+                Math.max(
+                    each.backups().highestRevision(flags),
+                    each.data().map(DataState::revision).orElse(0L)))
             .reduce(0, Math::max);
   }
 
@@ -241,13 +235,11 @@ final class RecoveryRules {
                     .filter(isAhead)
                     .filter(each -> archive.isEmpty() || each.state.index() > chosen.index()),
                 archived.stream()
-                    .filter(
-                        each ->
-                            !each.state.sharesHistory(chosen) && each.state.conflictsWith(chosen)))
+                    .filter(each ->
+                        !each.state.sharesHistory(chosen) && each.state.conflictsWith(chosen)))
             .findFirst()
-            .or(
-                () ->
-                    archive.filter(each -> !each.holder.powers().helps() || mayBeFork(each, log)));
+            .or(() ->
+                archive.filter(each -> !each.holder.powers().helps() || mayBeFork(each, log)));
     if (lost.isPresent()) {
       return Cause.LOSS.waits(
           lost.get().at(),
@@ -281,10 +273,9 @@ final class RecoveryRules {
     String declaration = member.powers().declaration();
     return !declaration.isEmpty()
         && reports.stream()
-            .noneMatch(
-                each ->
-                    each.backups().isDeclarationUsed()
-                        && each.powers().declaration().equals(declaration));
+            .noneMatch(each ->
+                each.backups().isDeclarationUsed()
+                    && each.powers().declaration().equals(declaration));
   }
 
   /// Whether the declared state is anywhere but in a location that cannot be read.
@@ -321,15 +312,14 @@ final class RecoveryRules {
     var older = evidence.peers(Standing.Waiting.class);
     older
         .values()
-        .removeIf(
-            each ->
-                each.report() != null
-                    || switch (each.intent()) {
-                      case JOINS -> true;
-                      case BOOTSTRAPS -> flags.isFirst();
-                      case JOINS_WITH_BACKUPS -> isDeclaredHere || evidence.backups().mayExist();
-                      case RESTORES, GIVES_WAY -> false;
-                    });
+        .removeIf(each ->
+            each.report() != null
+                || switch (each.intent()) {
+                  case JOINS -> true;
+                  case BOOTSTRAPS -> flags.isFirst();
+                  case JOINS_WITH_BACKUPS -> isDeclaredHere || evidence.backups().mayExist();
+                  case RESTORES, GIVES_WAY -> false;
+                });
     return older.isEmpty()
         ? Optional.empty()
         : Optional.of(

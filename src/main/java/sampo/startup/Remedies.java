@@ -144,11 +144,10 @@ final class Remedies {
   /// The `--continue-from` that counts, which is that of the member that it names.
   private Optional<Survivor> order() {
     return reports.stream()
-        .flatMap(
-            each ->
-                Stream.ofNullable(each.givesWay())
-                    .map(StartupReport.GivesWay::survivor)
-                    .filter(value -> value.name().equals(each.name())))
+        .flatMap(each ->
+            Stream.ofNullable(each.givesWay())
+                .map(StartupReport.GivesWay::survivor)
+                .filter(value -> value.name().equals(each.name())))
         .findFirst();
   }
 
@@ -264,11 +263,8 @@ final class Remedies {
     var others = new TreeMap<>(running);
     others.values().removeIf(each -> each.clusterId() == kept.clusterId() && !each.isBlank());
     var names = names(waiting());
-    running.forEach(
-        (address, member) ->
-            member
-                .memberAt(address)
-                .ifPresent(each -> names.put(each.getPeerURLs(0), each.getName())));
+    running.forEach((address, member) ->
+        member.memberAt(address).ifPresent(each -> names.put(each.getPeerURLs(0), each.getName())));
     return Remedy.keepSide(kept.name(), others.keySet(), Setting.members(names));
   }
 
@@ -361,13 +357,12 @@ final class Remedies {
             Comparator.comparing((DataState each) -> own.contains(each.clusterId()))
                 .thenComparing(each -> each.revision() != 1)
                 .thenComparingLong(DataState::toMillis))
-        .map(
-            end ->
-                byLocation(
-                    "%s (revision %d)".formatted(purpose, end.revision()),
-                    waiting(),
-                    false,
-                    timeline(end.timeline())));
+        .map(end ->
+            byLocation(
+                "%s (revision %d)".formatted(purpose, end.revision()),
+                waiting(),
+                false,
+                timeline(end.timeline())));
   }
 
   private static Setting timeline(long id) {
@@ -403,11 +398,10 @@ final class Remedies {
         .filter(each -> members.contains(each.address()))
         .map(each -> each.backups().newest())
         .filter(newest -> newest != 0)
-        .map(
-            newest ->
-                Remedy.of(
-                    "If the location stays read-only, to restore without a record there",
-                    Step.restart(members, timeline(newest), new Setting.AcceptLoss())));
+        .map(newest ->
+            Remedy.of(
+                "If the location stays read-only, to restore without a record there",
+                Step.restart(members, timeline(newest), new Setting.AcceptLoss())));
   }
 
   /// Gives some members the restore that this one has.
@@ -419,9 +413,8 @@ final class Remedies {
             ? new Setting.RestoreTimeline(own.timeline(), own.to())
             : new Setting.RestoreNewest();
     var named =
-        evidence.those(
-            each ->
-                members.contains(each.address()) && !(declares && self().contains(each.address())));
+        evidence.those(each ->
+            members.contains(each.address()) && !(declares && self().contains(each.address())));
     var listed = named.stream().filter(waiting()::contains).toList();
     // A removed member is needed only if it alone has the newest backups.
     return listed.isEmpty()

@@ -37,9 +37,8 @@ public sealed interface Standing {
     boolean hasLeader() {
       return list.getHeader().getLeaderId() != 0
           && list.getMembersList().stream()
-              .anyMatch(
-                  each ->
-                      each.getID() == list.getHeader().getMemberId() && !each.getName().isEmpty());
+              .anyMatch(each ->
+                  each.getID() == list.getHeader().getMemberId() && !each.getName().isEmpty());
     }
 
     long revision() {
@@ -84,13 +83,12 @@ public sealed interface Standing {
     Membership membership() {
       return Membership.decode(
           list.getMembersList().stream()
-              .map(
-                  each ->
-                      ClusterMember.newBuilder()
-                          .setId(each.getID())
-                          .setIsLearner(each.getIsLearner())
-                          .addAllPeerUrls(each.getPeerURLsList())
-                          .build())
+              .map(each ->
+                  ClusterMember.newBuilder()
+                      .setId(each.getID())
+                      .setIsLearner(each.getIsLearner())
+                      .addAllPeerUrls(each.getPeerURLsList())
+                      .build())
               .toList());
     }
   }

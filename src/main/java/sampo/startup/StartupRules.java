@@ -113,10 +113,9 @@ public final class StartupRules {
   private Decision afterRemoval(Disk.Removed removed) {
     Decision decision = byPeers();
     boolean isOtherCluster =
-        serving(
-                each ->
-                    each.clusterId() == removed.clusterId()
-                        || !Collections.disjoint(each.addresses(), removed.members()))
+        serving(each ->
+                each.clusterId() == removed.clusterId()
+                    || !Collections.disjoint(each.addresses(), removed.members()))
             .isEmpty();
     boolean holds =
         switch (decision) {
@@ -209,11 +208,10 @@ public final class StartupRules {
 
   private boolean sharesMember(Serving peer) {
     return flags.cluster().members().entrySet().stream()
-        .anyMatch(
-            flagged ->
-                peer.memberAt(flagged.getValue().getFirst().address())
-                    .filter(each -> each.getName().equals(flagged.getKey()))
-                    .isPresent());
+        .anyMatch(flagged ->
+            peer.memberAt(flagged.getValue().getFirst().address())
+                .filter(each -> each.getName().equals(flagged.getKey()))
+                .isPresent());
   }
 
   private boolean listsThis(Serving peer) {
@@ -316,10 +314,8 @@ public final class StartupRules {
     Serving peer =
         Collections.max(
             listing,
-            Comparator.comparing(
-                (Serving each) ->
-                    each.list().getHeader().getMemberId()
-                        == each.list().getHeader().getLeaderId()));
+            Comparator.comparing((Serving each) ->
+                each.list().getHeader().getMemberId() == each.list().getHeader().getLeaderId()));
     Member self = peer.memberAt(flags.address()).orElseThrow();
     return new Decision.Join(
         new Identity(
@@ -377,13 +373,12 @@ public final class StartupRules {
     var others = evidence.peers(Standing.Waiting.class);
     others
         .values()
-        .removeIf(
-            each ->
-                switch (each.intent()) {
-                  case JOINS -> true;
-                  case BOOTSTRAPS -> each.clusterId() == flags.cluster().clusterId();
-                  case JOINS_WITH_BACKUPS, RESTORES, GIVES_WAY -> false;
-                });
+        .removeIf(each ->
+            switch (each.intent()) {
+              case JOINS -> true;
+              case BOOTSTRAPS -> each.clusterId() == flags.cluster().clusterId();
+              case JOINS_WITH_BACKUPS, RESTORES, GIVES_WAY -> false;
+            });
     return others.isEmpty()
         ? bootstrap(Basis.CONFIRMED)
         : Cause.INITIAL_CLUSTER.waits(

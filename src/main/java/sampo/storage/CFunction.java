@@ -39,10 +39,9 @@ public final class CFunction {
     return LINKER
         .defaultLookup()
         .find(name)
-        .map(
-            address ->
-                new CFunction(
-                    LINKER.downcallHandle(address, TYPE, Linker.Option.captureCallState("errno"))));
+        .map(address ->
+            new CFunction(
+                LINKER.downcallHandle(address, TYPE, Linker.Option.captureCallState("errno"))));
   }
 
   /// The same for a function that every platform has on which the caller runs.

@@ -334,7 +334,7 @@ final class LevelDb implements Backend {
     long compactions = endedCompactions.get();
     try (DBIterator rows = iterator()) {
       seek(rows, from);
-      boolean unused = visit(rows, visitor);
+      var _ = visit(rows, visitor);
     } catch (IOException e) {
       throw failed(e);
     } finally {

@@ -211,10 +211,8 @@ public final class JournalSerializer extends SerializerWithStringManifest {
   private static int sizeOf(List<Entry> memberships) {
     return CodedOutputStream.computeUInt32SizeNoTag(memberships.size())
         + memberships.stream()
-            .mapToInt(
-                entry ->
-                    Encoding.sizeOf(entry.id())
-                        + CodedOutputStream.computeBytesSizeNoTag(entry.data()))
+            .mapToInt(entry ->
+                Encoding.sizeOf(entry.id()) + CodedOutputStream.computeBytesSizeNoTag(entry.data()))
             .sum();
   }
 

@@ -140,11 +140,10 @@ final class BulkConnectionTest {
     var warnings = new ConcurrentLinkedQueue<String>();
     var listener =
         old.systemActorOf(
-            Behaviors.<Logging.Warning>receiveMessage(
-                warning -> {
-                  warnings.add(String.valueOf(warning.message()));
-                  return Behaviors.same();
-                }),
+            Behaviors.<Logging.Warning>receiveMessage(warning -> {
+              warnings.add(String.valueOf(warning.message()));
+              return Behaviors.same();
+            }),
             "listener",
             Props.empty());
     old.classicSystem().eventStream().subscribe(Adapter.toClassic(listener), Logging.Warning.class);
@@ -169,15 +168,14 @@ final class BulkConnectionTest {
 
   private ActorSystem<Void> start(MemberId id, Map<String, Object> settings) {
     Behavior<Void> guardian =
-        Behaviors.setup(
-            context -> {
-              context.spawn(Behaviors.receiveMessage(this::receive), Guardian.RAFT_NAME);
-              var member =
-                  new Handshake.Context(
-                      id, systems.cluster(), () -> Handshake.Stake.MEMBER, () -> true);
-              context.spawn(Handshake.create(member), Handshake.NAME);
-              return Behaviors.empty();
-            });
+        Behaviors.setup(context -> {
+          context.spawn(Behaviors.receiveMessage(this::receive), Guardian.RAFT_NAME);
+          var member =
+              new Handshake.Context(
+                  id, systems.cluster(), () -> Handshake.Stake.MEMBER, () -> true);
+          context.spawn(Handshake.create(member), Handshake.NAME);
+          return Behaviors.empty();
+        });
     return systems.start(id.value(), guardian, settings);
   }
 
@@ -191,11 +189,10 @@ final class BulkConnectionTest {
   }
 
   private void awaitDelivery(Peers<Raft.Rpc> peers, Raft.Rpc message) {
-    await(
-        () -> {
-          peers.tell(RECEIVER, message);
-          return received.contains(message);
-        });
+    await(() -> {
+      peers.tell(RECEIVER, message);
+      return received.contains(message);
+    });
   }
 
   private static void await(Callable<Boolean> condition) {

@@ -57,18 +57,17 @@ final class HandshakeTest {
 
     private static Behavior<Void> guardian(
         Handshake.Context member, CompletableFuture<Throwable> end) {
-      return Behaviors.setup(
-          context -> {
-            context.watch(context.spawn(Handshake.create(member), Handshake.NAME));
-            return Behaviors.receive(Void.class)
-                .onSignal(
-                    ChildFailed.class,
-                    failed -> {
-                      end.complete(failed.getCause());
-                      return Behaviors.same();
-                    })
-                .build();
-          });
+      return Behaviors.setup(context -> {
+        context.watch(context.spawn(Handshake.create(member), Handshake.NAME));
+        return Behaviors.receive(Void.class)
+            .onSignal(
+                ChildFailed.class,
+                failed -> {
+                  end.complete(failed.getCause());
+                  return Behaviors.same();
+                })
+            .build();
+      });
     }
 
     double refused() {

@@ -50,11 +50,10 @@ final class RemotePeersTest {
 
     void spawnRaft() {
       var raft =
-          Behaviors.<Raft.Message>receiveMessage(
-              message -> {
-                received.add(message);
-                return Behaviors.same();
-              });
+          Behaviors.<Raft.Message>receiveMessage(message -> {
+            received.add(message);
+            return Behaviors.same();
+          });
       ActorRef<ActorRef<Raft.Message>> ignored = actors.ignoreRef();
       actors.tell(new SpawnProtocol.Spawn<>(raft, Guardian.RAFT_NAME, Props.empty(), ignored));
     }
@@ -82,11 +81,10 @@ final class RemotePeersTest {
     void awaitDelivery() {
       long before = round.get();
       await(to.id + " receives heartbeats from " + from.id)
-          .until(
-              () -> {
-                send();
-                return to.received.stream().anyMatch(message -> isLater(message, before));
-              });
+          .until(() -> {
+            send();
+            return to.received.stream().anyMatch(message -> isLater(message, before));
+          });
     }
 
     private boolean isLater(Raft.Message message, long before) {
@@ -130,11 +128,10 @@ final class RemotePeersTest {
     var peers = sender.peers(new PeerAddresses(7, systems.cluster().members(), fence));
     var heartbeat = new Raft.Heartbeat(sender.id(), 1, 0, 1);
     await("a heartbeat")
-        .until(
-            () -> {
-              peers.tell(receiver.id(), heartbeat);
-              return !receiver.received().isEmpty();
-            });
+        .until(() -> {
+          peers.tell(receiver.id(), heartbeat);
+          return !receiver.received().isEmpty();
+        });
     assertThat(receiver.received().peek())
         .isEqualTo(new Raft.Claimed(heartbeat, fence.claimFor(receiver.id())));
   }
@@ -174,11 +171,10 @@ final class RemotePeersTest {
   private static Queue<GracefulShutdownQuarantinedEvent> quarantinesSeenBy(Node node) {
     Queue<GracefulShutdownQuarantinedEvent> seen = new ConcurrentLinkedQueue<>();
     var listener =
-        Behaviors.<GracefulShutdownQuarantinedEvent>receiveMessage(
-            event -> {
-              seen.add(event);
-              return Behaviors.same();
-            });
+        Behaviors.<GracefulShutdownQuarantinedEvent>receiveMessage(event -> {
+          seen.add(event);
+          return Behaviors.same();
+        });
     ActorRef<GracefulShutdownQuarantinedEvent> ref =
         node.actors().systemActorOf(listener, "listener", Props.empty());
     var eventStream = node.actors().eventStream();

@@ -66,11 +66,10 @@ final class SeveralAddressesTest {
 
     Awaitility.await()
         .atMost(Duration.ofSeconds(60))
-        .until(
-            () -> {
-              peers.tell(RECEIVER, new Raft.Heartbeat(SENDER, 1, 0, 1));
-              return received.isDone();
-            });
+        .until(() -> {
+          peers.tell(RECEIVER, new Raft.Heartbeat(SENDER, 1, 0, 1));
+          return received.isDone();
+        });
   }
 
   /// The listener only accepts, as any process that has taken over an address may.
@@ -105,16 +104,14 @@ final class SeveralAddressesTest {
 
   private Behavior<Void> receiver() {
     Behavior<Raft.Message> raft =
-        Behaviors.receiveMessage(
-            message -> {
-              received.complete(message);
-              return Behaviors.same();
-            });
-    return Behaviors.setup(
-        context -> {
-          context.spawn(raft, Guardian.RAFT_NAME);
-          return Behaviors.empty();
+        Behaviors.receiveMessage(message -> {
+          received.complete(message);
+          return Behaviors.same();
         });
+    return Behaviors.setup(context -> {
+      context.spawn(raft, Guardian.RAFT_NAME);
+      return Behaviors.empty();
+    });
   }
 
   /// Fills the resolver's cache, because a hosts file would apply to all tests in this JVM.

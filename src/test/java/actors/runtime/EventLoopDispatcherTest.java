@@ -27,10 +27,9 @@ final class EventLoopDispatcherTest {
 
   @Test
   void aFatalErrorOfATaskIsReported() throws Exception {
-    executor.execute(
-        () -> {
-          throw fatal;
-        });
+    executor.execute(() -> {
+      throw fatal;
+    });
     assertReportedAndAlive();
   }
 

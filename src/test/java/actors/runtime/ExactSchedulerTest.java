@@ -64,10 +64,9 @@ final class ExactSchedulerTest {
       system.terminate();
     }
     Awaitility.await()
-        .untilAsserted(
-            () ->
-                assertThatThrownBy(() -> system.scheduler().scheduleOnce(NEVER, () -> {}, executor))
-                    .isInstanceOf(IllegalStateException.class));
+        .untilAsserted(() ->
+            assertThatThrownBy(() -> system.scheduler().scheduleOnce(NEVER, () -> {}, executor))
+                .isInstanceOf(IllegalStateException.class));
   }
 
   @Test

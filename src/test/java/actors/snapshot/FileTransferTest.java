@@ -137,15 +137,14 @@ final class FileTransferTest {
     Awaitility.await()
         .atMost(Duration.ofMinutes(1))
         .pollInterval(Duration.ofMillis(20))
-        .until(
-            () -> {
-              if (condition.call()) {
-                return true;
-              }
-              member(NEW).tell(new Fetch(LEADER));
-              member(NEW).tick(1);
-              return false;
-            });
+        .until(() -> {
+          if (condition.call()) {
+            return true;
+          }
+          member(NEW).tell(new Fetch(LEADER));
+          member(NEW).tick(1);
+          return false;
+        });
   }
 
   /// Fetches a store, restarts with it, and compares it with the sender's.
@@ -215,10 +214,9 @@ final class FileTransferTest {
             waitsForFollower(to, message) || (message instanceof Chunk chunk && chunk.file() > 1)
                 ? List.of()
                 : List.of(message);
-    fetchUntil(
-        () ->
-            leader.progress.running().stream()
-                .anyMatch(one -> one.doneBytes() > 0 && one.doneBytes() < one.totalBytes()));
+    fetchUntil(() ->
+        leader.progress.running().stream()
+            .anyMatch(one -> one.doneBytes() > 0 && one.doneBytes() < one.totalBytes()));
     network = (to, message) -> waitsForFollower(to, message) ? List.of() : List.of(message);
     install();
 
@@ -246,11 +244,10 @@ final class FileTransferTest {
     fill(start(LEADER, true, true));
     start(FOLLOWER, true, true).write(100);
     startReceiver(true);
-    fetchUntil(
-        () -> {
-          member(FOLLOWER).tick(1);
-          return member(NEW).hasReceived();
-        });
+    fetchUntil(() -> {
+      member(FOLLOWER).tick(1);
+      return member(NEW).hasReceived();
+    });
     assertThat(install().store.appliedIndex()).isEqualTo(790);
   }
 

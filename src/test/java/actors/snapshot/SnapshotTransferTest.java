@@ -78,16 +78,15 @@ final class SnapshotTransferTest {
   }
 
   private void tell(MemberId to, Message message) {
-    events.add(
-        () -> {
-          SnapshotTransfer actor = actors.get(to);
-          if (actor != null) {
-            actor.receive(message);
-          }
-          if (message instanceof Restored) {
-            endedAttempts++;
-          }
-        });
+    events.add(() -> {
+      SnapshotTransfer actor = actors.get(to);
+      if (actor != null) {
+        actor.receive(message);
+      }
+      if (message instanceof Restored) {
+        endedAttempts++;
+      }
+    });
   }
 
   private void fetch() {

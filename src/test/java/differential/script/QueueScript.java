@@ -79,9 +79,8 @@ abstract class QueueScript implements Script {
     int size = queue.contenders().size();
     if (kind < 35) {
       queue.leases().stream()
-          .filter(
-              lease ->
-                  queue.contenders().stream().noneMatch(contender -> contender.lease() == lease))
+          .filter(lease ->
+              queue.contenders().stream().noneMatch(contender -> contender.lease() == lease))
           .skip(size == 0 ? dice.between(0, LEASES_OF_A_NAME - 1) : 0)
           .findFirst()
           .ifPresent(lease -> join(queue, lease));

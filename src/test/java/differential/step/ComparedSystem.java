@@ -225,12 +225,11 @@ public final class ComparedSystem implements AutoCloseable {
   /// All open calls or streams of one type, by name.
   <T extends Open> SortedMap<String, T> allOpen(Class<T> kind) {
     SortedMap<String, T> all = new TreeMap<>();
-    open.forEach(
-        (name, each) -> {
-          if (kind.isInstance(each)) {
-            all.put(name, kind.cast(each));
-          }
-        });
+    open.forEach((name, each) -> {
+      if (kind.isInstance(each)) {
+        all.put(name, kind.cast(each));
+      }
+    });
     return all;
   }
 

@@ -120,11 +120,10 @@ public final class IdAliases {
   private static String replaced(String alarm, Names names) {
     return ALARM
         .matcher(alarm)
-        .replaceFirst(
-            found -> {
-              long number = Long.parseUnsignedLong(found.group(1));
-              return "memberID:" + names.ids.getOrDefault(number, number);
-            })
+        .replaceFirst(found -> {
+          long number = Long.parseUnsignedLong(found.group(1));
+          return "memberID:" + names.ids.getOrDefault(number, number);
+        })
         .replaceAll(" +", " ")
         .strip();
   }

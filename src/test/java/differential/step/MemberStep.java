@@ -159,10 +159,9 @@ public sealed interface MemberStep extends Step {
             .build();
     Awaitility.await("the health of the cluster")
         .atMost(Member.TIMEOUT)
-        .until(
-            () ->
-                system.members().stream()
-                    .map(_ -> changed(system, refused).equals(Answer.of(EtcdError.UNHEALTHY)))
-                    .allMatch(unhealthy -> unhealthy != healthy));
+        .until(() ->
+            system.members().stream()
+                .map(_ -> changed(system, refused).equals(Answer.of(EtcdError.UNHEALTHY)))
+                .allMatch(unhealthy -> unhealthy != healthy));
   }
 }

@@ -22,16 +22,15 @@ final class Text {
     Message.Builder builder = message.toBuilder();
     message
         .getAllFields()
-        .forEach(
-            (field, value) -> {
-              if (field.isRepeated()) {
-                for (int i = 0; i < message.getRepeatedFieldCount(field); i++) {
-                  builder.setRepeatedField(field, i, shortened(message.getRepeatedField(field, i)));
-                }
-              } else {
-                builder.setField(field, shortened(value));
-              }
-            });
+        .forEach((field, value) -> {
+          if (field.isRepeated()) {
+            for (int i = 0; i < message.getRepeatedFieldCount(field); i++) {
+              builder.setRepeatedField(field, i, shortened(message.getRepeatedField(field, i)));
+            }
+          } else {
+            builder.setField(field, shortened(value));
+          }
+        });
     return builder.build();
   }
 

@@ -113,14 +113,13 @@ public sealed interface WatchStep extends Step {
       List<Event> happened = recorder.events();
       system
           .allOpen(WatchStream.class)
-          .forEach(
-              (name, stream) -> {
-                List<Answer> ofStream = stream.collectEvents(happened, compacted);
-                if (!ofStream.isEmpty()) {
-                  received.add(new Answer.Note(name));
-                  received.addAll(ofStream);
-                }
-              });
+          .forEach((name, stream) -> {
+            List<Answer> ofStream = stream.collectEvents(happened, compacted);
+            if (!ofStream.isEmpty()) {
+              received.add(new Answer.Note(name));
+              received.addAll(ofStream);
+            }
+          });
       return new Answer.Many(received);
     }
   }

@@ -160,20 +160,18 @@ final class WatchStream implements ComparedSystem.Open {
           () -> watcher.canceled || (!watcher.startsTooEarly && watcher.events >= expected));
     }
     List<Answer> received = new ArrayList<>();
-    watchers.forEach(
-        (id, watcher) -> {
-          if (!watcher.received.isEmpty()) {
-            received.add(new Answer.Note("watcher " + id));
-            received.addAll(watcher.received);
-            watcher.received.clear();
-          }
-        });
-    watchers.forEach(
-        (id, watcher) -> {
-          if (watcher.canceled) {
-            compacted.add(id);
-          }
-        });
+    watchers.forEach((id, watcher) -> {
+      if (!watcher.received.isEmpty()) {
+        received.add(new Answer.Note("watcher " + id));
+        received.addAll(watcher.received);
+        watcher.received.clear();
+      }
+    });
+    watchers.forEach((id, watcher) -> {
+      if (watcher.canceled) {
+        compacted.add(id);
+      }
+    });
     watchers.keySet().removeAll(compacted);
     received.addAll(violations);
     violations.clear();

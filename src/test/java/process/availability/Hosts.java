@@ -33,27 +33,25 @@ final class Hosts {
 
   void supervise() {
     for (var host : all) {
-      repeat(
-          () -> {
-            if (host.restartIfEnded()) {
-              ends.incrementAndGet();
-              log.accept("node %d has ended".formatted(host.index));
-            }
-            views.put(host, host.isAlive() ? host.probe() : Optional.empty());
-          });
+      repeat(() -> {
+        if (host.restartIfEnded()) {
+          ends.incrementAndGet();
+          log.accept("node %d has ended".formatted(host.index));
+        }
+        views.put(host, host.isAlive() ? host.probe() : Optional.empty());
+      });
     }
     repeat(this::formIfNoClusterRuns);
   }
 
   private static void repeat(Runnable task) {
     Thread.ofVirtual()
-        .start(
-            () -> {
-              while (true) {
-                task.run();
-                LockSupport.parkNanos(INTERVAL.toNanos());
-              }
-            });
+        .start(() -> {
+          while (true) {
+            task.run();
+            LockSupport.parkNanos(INTERVAL.toNanos());
+          }
+        });
   }
 
   /// A node that does not respond may be in a cluster. So may one whose view is not fresh.
@@ -94,13 +92,12 @@ final class Hosts {
   boolean areOneCluster() {
     var wanted = running();
     return wanted.stream()
-        .allMatch(
-            host ->
-                host.takesCalls()
-                    && view(host)
-                        .filter(own -> own.size() == wanted.size())
-                        .filter(own -> own.up().size() == wanted.size())
-                        .isPresent());
+        .allMatch(host ->
+            host.takesCalls()
+                && view(host)
+                    .filter(own -> own.size() == wanted.size())
+                    .filter(own -> own.up().size() == wanted.size())
+                    .isPresent());
   }
 
   boolean haveMembersStarted() {

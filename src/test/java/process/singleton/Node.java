@@ -97,11 +97,10 @@ final class Node {
   /// Works only while the node holds the lease of the singleton, and records each time that it may.
   private static Behavior<Void> singleton(Path claims) {
     Behavior<Object> working =
-        Behaviors.withTimers(
-            timers -> {
-              timers.startTimerWithFixedDelay(Work.WORK, Duration.ofMillis(10));
-              return Behaviors.setup(context -> working(context, claims));
-            });
+        Behaviors.withTimers(timers -> {
+          timers.startTimerWithFixedDelay(Work.WORK, Duration.ofMillis(10));
+          return Behaviors.setup(context -> working(context, claims));
+        });
     return working.narrow();
   }
 
@@ -113,15 +112,14 @@ final class Node {
         "%s-singleton-%s".formatted(context.getSystem().name(), context.getSelf().path().parent());
     var lease = LeaseProvider.get(context.getSystem()).getLease(name, LEASE, self.hostPort());
     var holder = self.host().get() + "-" + System.nanoTime();
-    return Behaviors.receiveMessage(
-        _ -> {
-          long before = System.nanoTime();
-          if (lease.checkLease()) {
-            long after = System.nanoTime();
-            append(claims, new Claim(holder, agreeing(cluster.state()), before, after));
-          }
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(_ -> {
+      long before = System.nanoTime();
+      if (lease.checkLease()) {
+        long after = System.nanoTime();
+        append(claims, new Claim(holder, agreeing(cluster.state()), before, after));
+      }
+      return Behaviors.same();
+    });
   }
 
   /// The number of nodes that are up, and know that all of these are.

@@ -162,10 +162,9 @@ public final class SplitCluster {
             () -> {
               restartEnded();
               return IntStream.range(0, NODES)
-                  .filter(
-                      node ->
-                          claims(node).stream()
-                              .anyMatch(claim -> claim.before() > now && condition.test(claim)))
+                  .filter(node ->
+                      claims(node).stream()
+                          .anyMatch(claim -> claim.before() > now && condition.test(claim)))
                   .findFirst()
                   .orElse(-1);
             },

@@ -70,12 +70,11 @@ final class BackupDirectoryTest {
           .isEqualTo("rwx------");
       // The member counts a backup after its file has appeared.
       Awaitility.await()
-          .untilAsserted(
-              () ->
-                  assertThat(metrics(cluster.flags(0)))
-                      .contains("sampo_backup_age_seconds ", "sampo_backup_interval_seconds 1\n")
-                      .contains("sampo_backup_failures_total 0\n")
-                      .containsPattern("sampo_backup_bytes [1-9]"));
+          .untilAsserted(() ->
+              assertThat(metrics(cluster.flags(0)))
+                  .contains("sampo_backup_age_seconds ", "sampo_backup_interval_seconds 1\n")
+                  .contains("sampo_backup_failures_total 0\n")
+                  .containsPattern("sampo_backup_bytes [1-9]"));
       member.close();
       assertThat(files(saved)).hasSizeBetween(1, 2);
     }

@@ -361,15 +361,13 @@ final class TimelineModelTest {
           .anyMatch(s -> s.ordinal() >= Step.VANISH.ordinal());
       for (Cluster cluster : running) {
         assertThat(archive.candidates())
-            .anySatisfy(
-                candidate -> {
-                  assertThat(candidate.revision())
-                      .isEqualTo(cluster.member.health.restorableRevision());
-                  assertThat(candidate.to()).isAfter(now.minusSeconds(60));
-                  var chosen = Archive.open(withAllKeys(), 0, candidate.timeline(), folder);
-                  assertThat(cluster.has(candidate.revision(), keys(chosen, chosen.newest())))
-                      .isTrue();
-                });
+            .anySatisfy(candidate -> {
+              assertThat(candidate.revision())
+                  .isEqualTo(cluster.member.health.restorableRevision());
+              assertThat(candidate.to()).isAfter(now.minusSeconds(60));
+              var chosen = Archive.open(withAllKeys(), 0, candidate.timeline(), folder);
+              assertThat(cluster.has(candidate.revision(), keys(chosen, chosen.newest()))).isTrue();
+            });
       }
     }
   }
@@ -400,10 +398,9 @@ final class TimelineModelTest {
       assertThat(clusters)
           .filteredOn(each -> !isExact || !each.ended.isBefore(time))
           .as("a cluster with revision %d at %s", point.revision(), time)
-          .anyMatch(
-              each ->
-                  each.has(point.revision(), found)
-                      && (!isExact || each.revisionAt(time) == point.revision()));
+          .anyMatch(each ->
+              each.has(point.revision(), found)
+                  && (!isExact || each.revisionAt(time) == point.revision()));
     } catch (HistoryException | UncertainTimelineException rejected) {
       assertThat(rejected).hasMessageMatching("(?s).{20,}");
     }

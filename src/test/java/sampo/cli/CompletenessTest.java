@@ -137,13 +137,12 @@ final class CompletenessTest {
     var flags = new ArrayList<Flag>();
     FLAG.matcher(help)
         .results()
-        .forEach(
-            line -> {
-              flags.add(new Flag(line.group(2), line.group(3) != null));
-              if (line.group(1) != null) {
-                flags.add(new Flag(line.group(1), line.group(3) != null));
-              }
-            });
+        .forEach(line -> {
+          flags.add(new Flag(line.group(2), line.group(3) != null));
+          if (line.group(1) != null) {
+            flags.add(new Flag(line.group(1), line.group(3) != null));
+          }
+        });
     return flags;
   }
 

@@ -109,12 +109,11 @@ final class DoctorConnectionsTest {
       })
   void oneMemberIsEnough(String line) {
     Awaitility.await()
-        .untilAsserted(
-            () -> {
-              var doctor = run(line.formatted("doctor"));
-              assertThat(doctor.out()).as(doctor.err()).contains("Members asked: 2.");
-              assertThat(run(line.formatted("top")).out()).contains("\nm1 * ", "\nm2  ");
-            });
+        .untilAsserted(() -> {
+          var doctor = run(line.formatted("doctor"));
+          assertThat(doctor.out()).as(doctor.err()).contains("Members asked: 2.");
+          assertThat(run(line.formatted("top")).out()).contains("\nm1 * ", "\nm2  ");
+        });
   }
 
   @Test

@@ -77,6 +77,7 @@ final class FindingCommandsTest {
     found.disk(DAYS, DAYS, true, "m2");
     found.disk(DAYS, DAYS, true, "");
     found.space(9, 9, 0, () -> room);
+    found.storeFull();
     found.index(9, 9, 0, _ -> "", () -> room);
     found.growth(PREFIX, 0, 1, 1);
     found.freeDisk(0, 1);

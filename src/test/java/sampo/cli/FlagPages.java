@@ -80,13 +80,12 @@ final class FlagPages {
             member](flags.md) the command `sampo server`.
             """);
     HelpText.groups(program)
-        .forEach(
-            (title, commands) -> {
-              page.block("## " + title);
-              commands.stream()
-                  .filter(command -> !Set.of("server", "help").contains(command.name()))
-                  .forEach(command -> describe(command, page));
-            });
+        .forEach((title, commands) -> {
+          page.block("## " + title);
+          commands.stream()
+              .filter(command -> !Set.of("server", "help").contains(command.name()))
+              .forEach(command -> describe(command, page));
+        });
     return page.toString();
   }
 

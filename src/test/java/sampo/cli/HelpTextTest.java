@@ -36,15 +36,14 @@ final class HelpTextTest {
     var program = program();
     HelpText.EXAMPLES
         .keySet()
-        .forEach(
-            words -> {
-              var command = program;
-              for (var word : words.split(" ")) {
-                command = word.equals("sampo") ? command : command.getSubcommands().get(word);
-                assertThat(command).as(words).isNotNull();
-              }
-              all.add(command);
-            });
+        .forEach(words -> {
+          var command = program;
+          for (var word : words.split(" ")) {
+            command = word.equals("sampo") ? command : command.getSubcommands().get(word);
+            assertThat(command).as(words).isNotNull();
+          }
+          all.add(command);
+        });
     return all;
   }
 
@@ -144,13 +143,12 @@ final class HelpTextTest {
   @Test
   void theExamplesAreUnderstood() {
     var program = program();
-    HelpText.EXAMPLES.forEach(
-        (command, rest) -> {
-          var words = (command + " " + rest).replaceFirst("<.*", "").strip().split(" ");
-          var parsed =
-              program.parseArgs(List.of(words).subList(1, words.length).toArray(new String[0]));
-          assertThat(parsed.errors()).isEmpty();
-        });
+    HelpText.EXAMPLES.forEach((command, rest) -> {
+      var words = (command + " " + rest).replaceFirst("<.*", "").strip().split(" ");
+      var parsed =
+          program.parseArgs(List.of(words).subList(1, words.length).toArray(new String[0]));
+      assertThat(parsed.errors()).isEmpty();
+    });
   }
 
   /// Each command for the members has an example.

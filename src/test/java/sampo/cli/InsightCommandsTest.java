@@ -59,11 +59,10 @@ final class InsightCommandsTest {
   void aWatcherThatDoesNotReadIsFound() {
     try (var watcher = member.watchWithoutReading()) {
       Awaitility.await("the watcher is more than 1,000 revisions behind")
-          .until(
-              () -> {
-                watcher.miss(member);
-                return findings().contains("slow-watcher");
-              });
+          .until(() -> {
+            watcher.miss(member);
+            return findings().contains("slow-watcher");
+          });
     }
   }
 

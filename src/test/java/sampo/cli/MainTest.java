@@ -90,11 +90,10 @@ final class MainTest {
     run(Map.of("ETCD_NAME", "a", "ETCD_HEARTBEAT_INTERVAL", "20"), serverAtFreePorts());
     assertThat(started)
         .singleElement()
-        .satisfies(
-            settings -> {
-              assertThat(settings.name()).isEqualTo("a");
-              assertThat(settings.heartbeatInterval()).hasMillis(20);
-            });
+        .satisfies(settings -> {
+          assertThat(settings.name()).isEqualTo("a");
+          assertThat(settings.heartbeatInterval()).hasMillis(20);
+        });
   }
 
   @Test
@@ -148,11 +147,10 @@ final class MainTest {
   void aCommandAloneIsTheOneOfTheWholeProgram() {
     Main.commandLine()
         .getSubcommands()
-        .forEach(
-            (name, command) ->
-                assertThat(Main.commandLine(name).getSubcommands().get(name).getCommandSpec())
-                    .extracting(spec -> spec.userObject().getClass())
-                    .isEqualTo(command.getCommandSpec().userObject().getClass()));
+        .forEach((name, command) ->
+            assertThat(Main.commandLine(name).getSubcommands().get(name).getCommandSpec())
+                .extracting(spec -> spec.userObject().getClass())
+                .isEqualTo(command.getCommandSpec().userObject().getClass()));
   }
 
   @Test

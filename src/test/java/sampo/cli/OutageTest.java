@@ -196,14 +196,13 @@ final class OutageTest {
     return new Gson()
         .fromJson(json, ClusterDiagnosis.Result.class).findings().stream()
             .filter(one -> !OF_MACHINE.contains(one.id()))
-            .map(
-                one ->
-                    new Finding(
-                        one.id(),
-                        one.severity(),
-                        one.member(),
-                        one.text().replaceFirst("answer: .*(?=One more|No member)", "answer. "),
-                        one.command()))
+            .map(one ->
+                new Finding(
+                    one.id(),
+                    one.severity(),
+                    one.member(),
+                    one.text().replaceFirst("answer: .*(?=One more|No member)", "answer. "),
+                    one.command()))
             .toList();
   }
 
@@ -220,12 +219,11 @@ final class OutageTest {
   }
 
   private static void awaitBothFind(boolean production, String... expected) {
-    await(
-        () -> {
-          var found = doctor(production);
-          assertThat(names(found)).containsExactlyInAnyOrder(expected);
-          assertThat(page(production)).isEqualTo(found);
-        });
+    await(() -> {
+      var found = doctor(production);
+      assertThat(names(found)).containsExactlyInAnyOrder(expected);
+      assertThat(page(production)).isEqualTo(found);
+    });
   }
 
   @Test
@@ -275,23 +273,20 @@ final class OutageTest {
     cluster.nodes.get(2).close();
     awaitBothFind(false, "member-down m3");
     cluster.nodes.set(2, cluster.start(2));
-    await(
-        () -> {
-          assertThat(names(page(false))).containsExactly("member-locked-out m3");
-          // Only doctor can ask a member that its peers do not reach.
-          assertThat(names(doctor(false))).containsExactly("peer-secrets-differ m3");
-        });
-    await(
-        () -> {
-          var status = as("root:pw", "endpoint status --cluster");
-          assertThat(status.exit()).as(status.err()).isZero();
-          assertThat(status.err().lines()).singleElement().asString().contains(STALE);
-        });
+    await(() -> {
+      assertThat(names(page(false))).containsExactly("member-locked-out m3");
+      // Only doctor can ask a member that its peers do not reach.
+      assertThat(names(doctor(false))).containsExactly("peer-secrets-differ m3");
+    });
+    await(() -> {
+      var status = as("root:pw", "endpoint status --cluster");
+      assertThat(status.exit()).as(status.err()).isZero();
+      assertThat(status.err().lines()).singleElement().asString().contains(STALE);
+    });
     var both = cluster.clientUrl(2) + "," + cluster.clientUrl(0);
     var save = List.of("snapshot", "save", directory + "/current.db", "--user=root:pw");
-    await(
-        () ->
-            assertThat(RunInJvm.run(both, 0, save).err()).as("prefers a current member").isEmpty());
+    await(() ->
+        assertThat(RunInJvm.run(both, 0, save).err()).as("prefers a current member").isEmpty());
     cluster.nodes.get(2).close();
     secrets(NEW, "short", NEW);
     awaitBothFind(false, "member-down m3", "tls-files m2");
@@ -358,12 +353,11 @@ final class OutageTest {
     assertThat(login(0, "app").body()).contains("no leader");
     assertThat(as("monitor:pw", save).err()).contains("permission denied");
     assertThat(as("", save).err()).contains("user name is empty");
-    await(
-        () ->
-            assertThat(Files.readAllLines(directory.resolve("audit")))
-                .anyMatch(line -> line.matches(".*Authenticate.*root.*OK.*"))
-                .anyMatch(line -> line.matches(".*Authenticate.*root.*authentication failed.*"))
-                .anyMatch(line -> line.matches(".*\"user\":\"root\".*Snapshot.*OK.*")));
+    await(() ->
+        assertThat(Files.readAllLines(directory.resolve("audit")))
+            .anyMatch(line -> line.matches(".*Authenticate.*root.*OK.*"))
+            .anyMatch(line -> line.matches(".*Authenticate.*root.*authentication failed.*"))
+            .anyMatch(line -> line.matches(".*\"user\":\"root\".*Snapshot.*OK.*")));
   }
 
   /// The calls are sent during the outage, and those that wait for a leader get one.
@@ -381,12 +375,11 @@ final class OutageTest {
     try {
       var served = callAll(ClientInterceptors.intercept(channel, Login.withToken(token)));
       var allowed = List.of("Status", "MemberList", "Snapshot");
-      allowed.forEach(
-          name ->
-              assertThat(served.get(name))
-                  .as(name)
-                  .succeedsWithin(Duration.ofMinutes(1))
-                  .isEqualTo(true));
+      allowed.forEach(name ->
+          assertThat(served.get(name))
+              .as(name)
+              .succeedsWithin(Duration.ofMinutes(1))
+              .isEqualTo(true));
       cluster.nodes.set(1, cluster.start(1));
       served.keySet().removeAll(allowed);
       served.remove("AuthStatus"); // needs no user

@@ -150,11 +150,10 @@ final class RandomUndoTest {
             .getAsLong();
     assertThat(history)
         .as("revision %d for %s", chosen, time)
-        .allMatch(
-            each ->
-                each.revision() <= chosen
-                    ? each.sent().isBefore(time.plusMillis(1))
-                    : each.acknowledged().isAfter(time.minusSeconds(1)));
+        .allMatch(each ->
+            each.revision() <= chosen
+                ? each.sent().isBefore(time.plusMillis(1))
+                : each.acknowledged().isAfter(time.minusSeconds(1)));
     // Times are exact to a second, so that of an early write can mean the empty store.
     Map<String, String> past =
         chosen == 1

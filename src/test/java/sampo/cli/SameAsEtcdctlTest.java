@@ -125,21 +125,19 @@ final class SameAsEtcdctlTest {
     var relative =
         REVISION
             .matcher(output.replaceAll("(?m)^\\{\"level\":.*\\R", ""))
-            .replaceAll(
-                found -> {
-                  long later = Long.parseLong(found.group(2)) - revision;
-                  return Matcher.quoteReplacement(
-                      found.group(1) + (later >= 0 ? "REV+" + later : found.group(2)));
-                });
+            .replaceAll(found -> {
+              long later = Long.parseLong(found.group(2)) - revision;
+              return Matcher.quoteReplacement(
+                  found.group(1) + (later >= 0 ? "REV+" + later : found.group(2)));
+            });
     return LEASE
         .matcher(relative)
-        .replaceAll(
-            id -> {
-              if (!ids.contains(id.group())) {
-                ids.add(id.group());
-              }
-              return "ID" + ids.indexOf(id.group());
-            })
+        .replaceAll(id -> {
+          if (!ids.contains(id.group())) {
+            ids.add(id.group());
+          }
+          return "ID" + ids.indexOf(id.group());
+        })
         .replaceAll("\\d+(\\.\\d+)?(ns|µs|ms|s)\\b", "TIME")
         .replaceAll(
             "((raftIndex|raftAppliedIndex|hash|ttl|dbSize|authRevision)\":"
@@ -222,11 +220,10 @@ final class SameAsEtcdctlTest {
         "-Dprocess.newest-etcdctl names no program");
     var expected = run(this::etcdctl, script.lines);
     var printed = run(this::sampo, script.lines);
-    SoftAssertions.assertSoftly(
-        all -> {
-          for (int i = 0; i < expected.size(); i++) {
-            all.assertThat(printed.get(i)).isEqualTo(expected.get(i));
-          }
-        });
+    SoftAssertions.assertSoftly(all -> {
+      for (int i = 0; i < expected.size(); i++) {
+        all.assertThat(printed.get(i)).isEqualTo(expected.get(i));
+      }
+    });
   }
 }

@@ -84,11 +84,10 @@ final class TwinStore implements AutoCloseable {
 
   /// Fills in the port and the token of this member.
   Call addressed(Call call) {
-    return call.map(
-        word ->
-            word.contains("{token}")
-                ? word.replace("{token}", token("root", PASSWORD))
-                : word.replace("{port}", Integer.toString(port)));
+    return call.map(word ->
+        word.contains("{token}")
+            ? word.replace("{token}", token("root", PASSWORD))
+            : word.replace("{port}", Integer.toString(port)));
   }
 
   /// Replaces all content by a few keys, leases, users and roles.

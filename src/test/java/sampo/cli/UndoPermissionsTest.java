@@ -53,10 +53,9 @@ final class UndoPermissionsTest {
       c.ok("undo p/ --user bob:pw" + to);
       assertThat(c.get("a z" + root)).isEqualTo(Map.of("p/1", "old"));
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(Files.readString(audit))
-                      .containsPattern("\"user\":\"bob\".*\"Txn\".*\"put\":\"p/1\".*\"OK\""));
+          .untilAsserted(() ->
+              assertThat(Files.readString(audit))
+                  .containsPattern("\"user\":\"bob\".*\"Txn\".*\"put\":\"p/1\".*\"OK\""));
     }
   }
 }

@@ -121,11 +121,10 @@ abstract class UndoScenarios {
       }
       assertThat(c.get("--prefix b/")).isEmpty();
       System.setIn(
-          yesAfter(
-              () -> {
-                c.ok("put b/2 new");
-                c.compact();
-              }));
+          yesAfter(() -> {
+            c.ok("put b/2 new");
+            c.compact();
+          }));
       assertThat(c.ok(undo))
           .containsSubsequence("written after the preview", "\"b/2\"", "Restored 1,");
     } finally {

@@ -154,22 +154,20 @@ final class BlockedApplicationTest {
       for (int i = 0; i < 20; i++) {
         client
             .get("a")
-            .thenRun(
-                () -> {
-                  // A stage that is already complete runs its callback on the caller's thread.
-                  if (Thread.currentThread() != test) {
-                    awaitEnd();
-                  }
-                });
+            .thenRun(() -> {
+              // A stage that is already complete runs its callback on the caller's thread.
+              if (Thread.currentThread() != test) {
+                awaitEnd();
+              }
+            });
       }
       var inside = new CompletableFuture<Void>();
       client
           .put("a", "1")
-          .thenRun(
-              () -> {
-                get(client.get("a"));
-                inside.complete(null);
-              });
+          .thenRun(() -> {
+            get(client.get("a"));
+            inside.complete(null);
+          });
       get(inside);
     }
   }

@@ -191,9 +191,8 @@ final class BusyClientTest {
       until(() -> held.size() == 1);
       client.close();
       assertThat(ended.subList(1, 100))
-          .allSatisfy(
-              put ->
-                  assertThatThrownBy(put::join).hasCauseInstanceOf(ClientException.Closed.class));
+          .allSatisfy(put ->
+              assertThatThrownBy(put::join).hasCauseInstanceOf(ClientException.Closed.class));
     } finally {
       client.close();
     }
@@ -222,20 +221,18 @@ final class BusyClientTest {
     try (var client = builder().attemptTimeout(SHORT).connect()) {
       var read = client.get(LIST).toCompletableFuture();
       // The retry waits for the memory of the first response.
-      until(
-          () -> {
-            if (memory.waiting() > 0) {
-              cluster.advance(SHORT.dividedBy(3));
-            }
-            return read.isDone();
-          });
+      until(() -> {
+        if (memory.waiting() > 0) {
+          cluster.advance(SHORT.dividedBy(3));
+        }
+        return read.isDone();
+      });
       assertAreValues(get(read).getKvsList());
       assertThat(isLost).isTrue();
-      until(
-          () -> {
-            cluster.advance(SHORT);
-            return memory.held() == 0;
-          });
+      until(() -> {
+        cluster.advance(SHORT);
+        return memory.held() == 0;
+      });
     }
   }
 

@@ -67,11 +67,10 @@ final class ClientLimitsTest {
   /// On a busy machine a request times out before the client has found the reason.
   private static void awaitReason(Supplier<CompletionStage<?>> request, String reason) {
     await()
-        .untilAsserted(
-            () ->
-                failureOf(request.get())
-                    .isInstanceOf(ClientException.NoMemberReachable.class)
-                    .hasMessageContaining(reason));
+        .untilAsserted(() ->
+            failureOf(request.get())
+                .isInstanceOf(ClientException.NoMemberReachable.class)
+                .hasMessageContaining(reason));
   }
 
   /// An application may create a client for each piece of work.
@@ -79,21 +78,19 @@ final class ClientLimitsTest {
   void theActorSystemDoesNotKeepClosedClients() {
     var observer = observerOfAClosedClient();
     await()
-        .until(
-            () -> {
-              System.gc();
-              return observer.get() == null;
-            });
+        .until(() -> {
+          System.gc();
+          return observer.get() == null;
+        });
   }
 
   private WeakReference<?> observerOfAClosedClient() {
     Queue<String> observed = new ConcurrentLinkedQueue<>();
     try (var client = SampoClient.create(application, settings(member.address()))) {
-      client.observe(
-          name -> {
-            observed.add(name);
-            return _ -> {};
-          });
+      client.observe(name -> {
+        observed.add(name);
+        return _ -> {};
+      });
       client.put("a", "1").toCompletableFuture().join();
     }
     return new WeakReference<>(observed);

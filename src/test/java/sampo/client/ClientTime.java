@@ -50,11 +50,10 @@ public final class ClientTime {
         .pollInSameThread()
         .pollDelay(Duration.ZERO)
         .pollInterval(BACKOFF_STEP)
-        .until(
-            () -> {
-              time.advance(BACKOFF_STEP);
-              return condition.getAsBoolean();
-            });
+        .until(() -> {
+          time.advance(BACKOFF_STEP);
+          return condition.getAsBoolean();
+        });
   }
 
   /// Awaits a result while backoffs pass.

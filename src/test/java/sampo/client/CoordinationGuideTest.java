@@ -94,9 +94,8 @@ final class CoordinationGuideTest {
     var view = limits.view(); // never changes
     long limit = view.isStale() ? 0 : view.entries().getOrDefault("uploads", 0L);
 
-    limits.addListener(
-        (now, changes) ->
-            changes.forEach(change -> log.add(change.key() + " is " + change.after())));
+    limits.addListener((now, changes) ->
+        changes.forEach(change -> log.add(change.key() + " is " + change.after())));
     var isConnected = new AtomicBoolean();
     client.watchConnection(state -> isConnected.set(state instanceof ConnectionState.Connected));
     assertThat(limit).isEqualTo(3);

@@ -101,11 +101,10 @@ final class CoordinationTimeTest {
     assertThatThrownBy(lock::unlock)
         .isInstanceOf(LockLostException.class)
         .hasMessageContaining(proxy.endpoint());
-    time.until(
-        () -> {
-          time.jump(Application.TIMEOUT);
-          return failures.stream().filter("LEASE_GRANT"::equals).count() > 1;
-        });
+    time.until(() -> {
+      time.jump(Application.TIMEOUT);
+      return failures.stream().filter("LEASE_GRANT"::equals).count() > 1;
+    });
     proxy.heal();
     time.until(session::isAlive);
     assertThat(log.with(proxy.endpoint())).singleElement().asString().contains("WARN", lease, name);
@@ -124,11 +123,10 @@ final class CoordinationTimeTest {
     time.jump(TTL);
     time.get(released.lost());
     var release = released.release().toCompletableFuture();
-    time.until(
-        () -> {
-          time.jump(KNOCK);
-          return release.isCompletedExceptionally();
-        });
+    time.until(() -> {
+      time.jump(KNOCK);
+      return release.isCompletedExceptionally();
+    });
     proxy.heal();
     assertThat(time.get(waiter).fencingToken()).isGreaterThan(released.fencingToken());
     assertThat(RecipeRules.keysOf(direct, name)).hasSize(2).contains(kept.key().toStringUtf8());
@@ -142,11 +140,10 @@ final class CoordinationTimeTest {
     var latch = client.withTimeout(KNOCK).session(TTL).leaderLatch(name, "me", turns);
     time.until(latch::isLeader);
     var closed =
-        Task.start(
-            () -> {
-              latch.close();
-              return stopped.isDone();
-            });
+        Task.start(() -> {
+          latch.close();
+          return stopped.isDone();
+        });
     turns.await(2);
     RecipeRules.await(() -> closed.thread().getState() == Thread.State.WAITING);
     time.jump(KNOCK);
@@ -175,11 +172,10 @@ final class CoordinationTimeTest {
     var failures = new CopyOnWriteArrayList<Throwable>();
     client.observe(_ -> ended -> failures.add(ended.failure()));
     var session = client.session(TTL);
-    time.until(
-        () -> {
-          time.jump(Application.TIMEOUT);
-          return failures.size() > 2;
-        });
+    time.until(() -> {
+      time.jump(Application.TIMEOUT);
+      return failures.size() > 2;
+    });
     assertThat(log.with(proxy.endpoint())).singleElement().asString().startsWith("WARN no session");
     proxy.heal();
     time.until(session::isAlive);
@@ -252,13 +248,12 @@ final class CoordinationTimeTest {
     cache.await(RecipeRules.TIMEOUT);
     var blocked = new CompletableFuture<Void>();
     List<PrefixCache.View<String, String>> views = new CopyOnWriteArrayList<>();
-    cache.addListener(
-        (view, _) -> {
-          views.add(view);
-          if (!view.entries().isEmpty()) {
-            blocked.join();
-          }
-        });
+    cache.addListener((view, _) -> {
+      views.add(view);
+      if (!view.entries().isEmpty()) {
+        blocked.join();
+      }
+    });
     for (int key = 0; key < 5; key++) {
       RecipeRules.get(direct.put(name + "/" + key, ""));
       RecipeRules.await(() -> !views.isEmpty() && !views.getLast().entries().isEmpty());
@@ -277,31 +272,28 @@ final class CoordinationTimeTest {
     List<ConnectionState> states = new CopyOnWriteArrayList<>();
     var started = new AtomicInteger();
     var ended = new AtomicInteger();
-    client.observe(
-        _ -> {
-          started.incrementAndGet();
-          return _ -> ended.incrementAndGet();
-        });
+    client.observe(_ -> {
+      started.incrementAndGet();
+      return _ -> ended.incrementAndGet();
+    });
     Consumer<BooleanSupplier> betweenChecks =
         condition ->
-            time.until(
-                () -> {
-                  if (started.get() == ended.get()) {
-                    time.jump(KNOCK);
-                  }
-                  return condition.getAsBoolean();
-                });
+            time.until(() -> {
+              if (started.get() == ended.get()) {
+                time.jump(KNOCK);
+              }
+              return condition.getAsBoolean();
+            });
     var watch = client.watchConnection(states::add);
     time.get(watch.started());
     betweenChecks.accept(() -> ended.get() > 2 && !states.isEmpty());
     assertThat(states).containsExactly(new ConnectionState.Connected());
     proxy.cut();
     int before = ended.get();
-    time.until(
-        () -> {
-          time.jump(KNOCK);
-          return ended.get() > before + 3;
-        });
+    time.until(() -> {
+      time.jump(KNOCK);
+      return ended.get() > before + 3;
+    });
     proxy.heal();
     betweenChecks.accept(() -> states.size() == 3);
     assertThat(states.getLast()).isEqualTo(new ConnectionState.Connected());

@@ -68,10 +68,9 @@ final class FailoverTest {
       get(client.members());
 
       Awaitility.await("a put reaches the leader")
-          .until(
-              () ->
-                  get(client.put("a", "1")).getHeader().getMemberId()
-                      == cluster.awaitLeader().status().getHeader().getMemberId());
+          .until(() ->
+              get(client.put("a", "1")).getHeader().getMemberId()
+                  == cluster.awaitLeader().status().getHeader().getMemberId());
     }
   }
 

@@ -66,20 +66,19 @@ abstract class FencedLockRules extends CoordinationFixture {
   void platformAndVirtualThreadsOfTwoSessionsTakeTurns() {
     List<Long> tokens = new ArrayList<>();
     IntStream.range(0, 40)
-        .mapToObj(
-            i ->
-                Task.start(
-                    i % 4 < 2 ? Thread.ofVirtual() : Thread.ofPlatform(),
-                    () -> {
-                      var own = i % 2 == 0 ? lock : rivals;
-                      own.lock();
-                      int before = tokens.size();
-                      assertThat(accepts(own.fence())).isTrue();
-                      assertThat(tokens).hasSize(before);
-                      tokens.add(own.fence().token());
-                      own.unlock();
-                      return null;
-                    }))
+        .mapToObj(i ->
+            Task.start(
+                i % 4 < 2 ? Thread.ofVirtual() : Thread.ofPlatform(),
+                () -> {
+                  var own = i % 2 == 0 ? lock : rivals;
+                  own.lock();
+                  int before = tokens.size();
+                  assertThat(accepts(own.fence())).isTrue();
+                  assertThat(tokens).hasSize(before);
+                  tokens.add(own.fence().token());
+                  own.unlock();
+                  return null;
+                }))
         .toList()
         .forEach(task -> get(task.result()));
     assertThat(tokens).hasSize(40).isSorted().doesNotHaveDuplicates();
@@ -103,11 +102,10 @@ abstract class FencedLockRules extends CoordinationFixture {
     var ahead = session.lock(name);
     awaitKeys(2);
     var value = valueOfACancelledWait();
-    await(
-        () -> {
-          System.gc();
-          return value.refersTo(null);
-        });
+    await(() -> {
+      System.gc();
+      return value.refersTo(null);
+    });
     assertThat(ahead).isNotDone();
   }
 
@@ -176,12 +174,11 @@ abstract class FencedLockRules extends CoordinationFixture {
     await(() -> proxy.watches() == 1);
     var deleted = proxy.holdResponse("Txn");
     var next =
-        Task.start(
-            () -> {
-              rivals.lock();
-              deleted.loseConnection();
-              return rivals.fence();
-            });
+        Task.start(() -> {
+          rivals.lock();
+          deleted.loseConnection();
+          return rivals.fence();
+        });
     lock.unlock();
     assertThat(accepts(get(next.result()))).isTrue();
     assertThat(lost).isNotDone();
@@ -319,10 +316,9 @@ abstract class FencedLockRules extends CoordinationFixture {
   void closingTheClientEndsTheWaitsOfCallbacksThatFillTheirPool() {
     rivals.lock();
     var waits = List.of(new CompletableFuture<Void>(), new CompletableFuture<Void>());
-    waits.forEach(
-        wait ->
-            client.watch(
-                name, _ -> assertThatThrownBy(lock::lock).satisfies(_ -> wait.complete(null))));
+    waits.forEach(wait ->
+        client.watch(
+            name, _ -> assertThatThrownBy(lock::lock).satisfies(_ -> wait.complete(null))));
     awaitKeys(3);
     client.close();
     waits.forEach(RecipeRules::get);

@@ -176,9 +176,8 @@ abstract class GrpcClientRules {
     var granted = end(session);
     pass(timeToLive().dividedBy(3));
     Awaitility.await()
-        .until(
-            () ->
-                end(session) > granted + TimeUnit.MILLISECONDS.toNanos(500) || !session.isAlive());
+        .until(() ->
+            end(session) > granted + TimeUnit.MILLISECONDS.toNanos(500) || !session.isAlive());
     assertThat(session.isAlive()).isTrue();
     get(client.revokeLease(session.lease()));
     getLater(session.ended());

@@ -201,9 +201,8 @@ final class GrpcClientTest extends GrpcClientRules {
   private String started(String method) {
     return port.scrape()
         .lines()
-        .filter(
-            line ->
-                line.startsWith("grpc_server_started_total") && line.contains('"' + method + '"'))
+        .filter(line ->
+            line.startsWith("grpc_server_started_total") && line.contains('"' + method + '"'))
         .findFirst()
         .orElseThrow();
   }

@@ -95,15 +95,12 @@ final class HookedService {
         .filter(thread -> !before.contains(thread))
         .map(Thread::getName)
         // The other clients of this process have threads that come and go.
-        .filter(
-            name ->
-                IntStream.range(1, CLIENTS.size())
-                    .noneMatch(i -> name.startsWith("sampo-client-" + i + "-")))
+        .filter(name ->
+            IntStream.range(1, CLIENTS.size())
+                .noneMatch(i -> name.startsWith("sampo-client-" + i + "-")))
         // The size of these two pools depends on how their tasks happen to overlap.
-        .map(
-            name ->
-                name.replaceFirst(
-                    "^(grpc-default-executor|separate-.*default-dispatcher)-.*", "$1"))
+        .map(name ->
+            name.replaceFirst("^(grpc-default-executor|separate-.*default-dispatcher)-.*", "$1"))
         .distinct()
         .sorted()
         .toList();
@@ -112,14 +109,13 @@ final class HookedService {
   /// Pekko's own hook runs at the same time, and has finished when the application has terminated.
   private static void finish(ActorSystem<?> application) {
     get(application.getWhenTerminated());
-    CLIENTS.forEach(
-        (kind, client) -> {
-          var session = get(client.openSession(TIMEOUT));
-          get(session.lock(kind, TIMEOUT));
-          get(client.revokeLease(session.lease()));
-          client.close();
-          System.out.println(kind + " has worked in the hook");
-        });
+    CLIENTS.forEach((kind, client) -> {
+      var session = get(client.openSession(TIMEOUT));
+      get(session.lock(kind, TIMEOUT));
+      get(client.revokeLease(session.lease()));
+      client.close();
+      System.out.println(kind + " has worked in the hook");
+    });
   }
 
   private static <T> T get(CompletionStage<T> stage) {

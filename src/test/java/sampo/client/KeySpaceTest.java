@@ -61,14 +61,13 @@ final class KeySpaceTest {
     var changes =
         items
             .listAndWatch()
-            .map(
-                change -> {
-                  if (change instanceof Change.Complete && get(items.get(2L)).isEmpty()) {
-                    get(items.put(2L, BREAD));
-                    get(items.delete(1L));
-                  }
-                  return change;
-                })
+            .map(change -> {
+              if (change instanceof Change.Complete && get(items.get(2L)).isEmpty()) {
+                get(items.put(2L, BREAD));
+                get(items.delete(1L));
+              }
+              return change;
+            })
             .filter(change -> !(change instanceof Change.Complete))
             .take(3)
             .runWith(Sink.seq(), application);

@@ -34,11 +34,10 @@ abstract class LeaderLatchRules extends CoordinationFixture {
   }
 
   private static Task<Void> close(LeaderLatch latch) {
-    return Task.start(
-        () -> {
-          latch.close();
-          return null;
-        });
+    return Task.start(() -> {
+      latch.close();
+      return null;
+    });
   }
 
   @Test

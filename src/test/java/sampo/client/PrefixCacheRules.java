@@ -194,10 +194,9 @@ abstract class PrefixCacheRules extends CoordinationFixture {
     get(stored.put(1L, 10L));
     var cache = cached.cache();
     cache.await(TIMEOUT);
-    cache.addListener(
-        (_, _) -> {
-          throw new IllegalStateException("a bug of the application");
-        });
+    cache.addListener((_, _) -> {
+      throw new IllegalStateException("a bug of the application");
+    });
     var replay = new Replay();
     cache.addListener(replay);
     get(direct.put(name + "/007", "7"));

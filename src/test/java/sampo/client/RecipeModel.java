@@ -343,11 +343,10 @@ final class RecipeModel {
       }
       ends.add(
           call.stage
-              .handle(
-                  (result, failure) ->
-                      isGranted(call, isShort, result, failure)
-                          ? own(call, owners, counter, numbers)
-                          : CompletableFuture.<Void>completedStage(null))
+              .handle((result, failure) ->
+                  isGranted(call, isShort, result, failure)
+                      ? own(call, owners, counter, numbers)
+                      : CompletableFuture.<Void>completedStage(null))
               .thenCompose(end -> end));
     }
     ends.forEach(RecipeRules::get);
@@ -378,14 +377,13 @@ final class RecipeModel {
     }
     return counter
         .increment()
-        .thenCompose(
-            number -> {
-              numbers.add(number);
-              synchronized (owners) {
-                owners.remove(call.recipe);
-              }
-              return call.release();
-            });
+        .thenCompose(number -> {
+          numbers.add(number);
+          synchronized (owners) {
+            owners.remove(call.recipe);
+          }
+          return call.release();
+        });
   }
 
   private void compare() {

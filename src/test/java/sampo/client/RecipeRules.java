@@ -106,11 +106,10 @@ abstract class RecipeRules {
 
   private AtomicInteger countRequests() {
     var requests = new AtomicInteger();
-    client.observe(
-        operation -> {
-          requests.incrementAndGet();
-          return _ -> {};
-        });
+    client.observe(operation -> {
+      requests.incrementAndGet();
+      return _ -> {};
+    });
     return requests;
   }
 
@@ -227,9 +226,8 @@ abstract class RecipeRules {
       IntStream.range(0, 510)
           .mapToObj(number -> name + "/" + number + "/row")
           .gather(Gatherers.windowFixed(100))
-          .forEach(
-              keys ->
-                  keys.stream().map(key -> client.put(key, "")).toList().forEach(RecipeRules::get));
+          .forEach(keys ->
+              keys.stream().map(key -> client.put(key, "")).toList().forEach(RecipeRules::get));
       var notFree = (ClientException.NotFree) failureOf(session.readLock(name, Duration.ZERO));
       assertThat(notFree.key()).isEqualTo(lock.key());
       lock.close();
@@ -283,14 +281,13 @@ abstract class RecipeRules {
     var requests = countRequests();
     var numbers =
         IntStream.range(0, CALLERS)
-            .mapToObj(
-                i ->
-                    i % 2 == 0
-                        ? client.withTimeout(TTL).counter(name + "/n").increment()
-                        : client
-                            .keySpace(name + "/", Codec.UTF8, Codec.UTF8)
-                            .update("n", text -> "" + (Long.parseLong(text.orElse("0")) + 1))
-                            .thenApply(Long::valueOf))
+            .mapToObj(i ->
+                i % 2 == 0
+                    ? client.withTimeout(TTL).counter(name + "/n").increment()
+                    : client
+                        .keySpace(name + "/", Codec.UTF8, Codec.UTF8)
+                        .update("n", text -> "" + (Long.parseLong(text.orElse("0")) + 1))
+                        .thenApply(Long::valueOf))
             .toList();
     assertThat(numbers.stream().map(RecipeRules::get))
         .containsExactlyElementsOf(LongStream.rangeClosed(1, CALLERS).boxed().toList());

@@ -107,13 +107,12 @@ final class RecipesTest {
     var changes =
         stock
             .listAndWatch()
-            .map(
-                change -> {
-                  if (change instanceof Change.Interrupted) {
-                    get(stock.put("milk", 1L));
-                  }
-                  return change;
-                })
+            .map(change -> {
+              if (change instanceof Change.Interrupted) {
+                get(stock.put("milk", 1L));
+              }
+              return change;
+            })
             .filter(change -> !(change instanceof Change.Complete))
             .take(2)
             .runWith(Sink.seq(), application);

@@ -83,15 +83,13 @@ final class RequestObserverTest {
 
   @Test
   void anObserverThatFailsDoesNotAffectTheRequest() {
-    client.observe(
+    client.observe(_ -> {
+      throw new IllegalStateException("at the start");
+    });
+    client.observe(_ ->
         _ -> {
-          throw new IllegalStateException("at the start");
+          throw new IllegalStateException("at the end");
         });
-    client.observe(
-        _ ->
-            _ -> {
-              throw new IllegalStateException("at the end");
-            });
     client.observe(_ -> ended::add);
     client.put("a", "1").toCompletableFuture().join();
     assertThat(last("PUT").outcome()).isEqualTo("OK");

@@ -288,13 +288,12 @@ public final class SampoClientTest {
           client
               .withTimeout(ATTEMPT)
               .put("a", "first")
-              .handle(
-                  (_, failure) -> {
-                    assertThat(failure).isInstanceOf(ClientException.OutcomeUnknown.class);
-                    one.guard = _ -> true;
-                    two.guard = one.guard;
-                    return client.put("a", "second");
-                  })
+              .handle((_, failure) -> {
+                assertThat(failure).isInstanceOf(ClientException.OutcomeUnknown.class);
+                one.guard = _ -> true;
+                two.guard = one.guard;
+                return client.put("a", "second");
+              })
               .thenCompose(second -> second);
       time.until(() -> !delayed.isEmpty());
       time.jump(ATTEMPT);

@@ -65,19 +65,17 @@ public final class TinyMember implements AutoCloseable {
   }
 
   private Behavior<AskProtocol.Ask> guarded(Behavior<AskProtocol.Ask> keeper) {
-    return Behaviors.setup(
-        context -> {
-          var inside = context.spawn(keeper, "keeper");
-          server = inside;
-          return Behaviors.receiveMessage(
-              ask -> {
-                asked.add(ask.kind());
-                if (guard.test(ask)) {
-                  inside.tell(ask);
-                }
-                return Behaviors.same();
-              });
-        });
+    return Behaviors.setup(context -> {
+      var inside = context.spawn(keeper, "keeper");
+      server = inside;
+      return Behaviors.receiveMessage(ask -> {
+        asked.add(ask.kind());
+        if (guard.test(ask)) {
+          inside.tell(ask);
+        }
+        return Behaviors.same();
+      });
+    });
   }
 
   /// The actor behind the guard.

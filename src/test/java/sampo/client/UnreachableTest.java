@@ -152,15 +152,14 @@ final class UnreachableTest {
             .timeout(Duration.ofMillis(500))
             .connect()) {
       Awaitility.await()
-          .untilAsserted(
-              () ->
-                  assertThatThrownBy(client.get("a").toCompletableFuture()::join)
-                      .hasCauseInstanceOf(ClientException.NoMemberReachable.class)
-                      .hasMessageContainingAll(
-                          "this application at 127.0.0.1:" + advertised,
-                          "NAT",
-                          "sampo.client.endpoints",
-                          "sampo.client.pekko"));
+          .untilAsserted(() ->
+              assertThatThrownBy(client.get("a").toCompletableFuture()::join)
+                  .hasCauseInstanceOf(ClientException.NoMemberReachable.class)
+                  .hasMessageContainingAll(
+                      "this application at 127.0.0.1:" + advertised,
+                      "NAT",
+                      "sampo.client.endpoints",
+                      "sampo.client.pekko"));
     }
   }
 

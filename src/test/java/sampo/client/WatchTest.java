@@ -180,12 +180,11 @@ final class WatchTest {
       get(client.put("a", "" + i));
     }
     Awaitility.await()
-        .until(
-            () -> {
-              boolean isIdle = cluster.hub.streams() == 0;
-              cluster.endPolls();
-              return isIdle;
-            });
+        .until(() -> {
+          boolean isIdle = cluster.hub.streams() == 0;
+          cluster.endPolls();
+          return isIdle;
+        });
     long polls = member.count(AskProtocol.Kind.WATCH);
     get(client.put("a", "50"));
     assertThat(cluster.hub.streams()).isZero();

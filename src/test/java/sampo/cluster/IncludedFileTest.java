@@ -128,11 +128,10 @@ final class IncludedFileTest {
       Cluster.get(node).join(nodes.getFirst().address());
       await().until(() -> isUp(node));
       var answering =
-          Behaviors.<Ping>receiveMessage(
-              ping -> {
-                ping.replyTo().tell(center);
-                return Behaviors.same();
-              });
+          Behaviors.<Ping>receiveMessage(ping -> {
+            ping.replyTo().tell(center);
+            return Behaviors.same();
+          });
       ClusterSharding.get(node).init(Entity.of(type, _ -> answering));
 
       var cart = ClusterSharding.get(node).entityRefFor(type, "1");

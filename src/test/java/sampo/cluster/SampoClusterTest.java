@@ -158,11 +158,10 @@ final class SampoClusterTest {
     TestProbe<Store.WriteReply> probe = TestProbe.create(client);
 
     await()
-        .until(
-            () -> {
-              SampoStore.get(client).ref().tell(new Store.Put("a", "1", probe.ref()));
-              return probe.receiveMessage() instanceof Store.Written;
-            });
+        .until(() -> {
+          SampoStore.get(client).ref().tell(new Store.Put("a", "1", probe.ref()));
+          return probe.receiveMessage() instanceof Store.Written;
+        });
 
     assertThat(SampoCluster.get(client).member()).isEmpty();
   }

@@ -44,11 +44,10 @@ final class LibrariesTest {
     assertThat(with().errors()).isEmpty();
     assertThat(with().doubts()).isEmpty();
     assertThat(Library.ALL.stream().flatMap(library -> library.artifacts().stream()))
-        .allMatch(
-            name ->
-                System.getProperty("java.class.path")
-                    .replace("_2.13/", "/")
-                    .contains("/" + name + "/"));
+        .allMatch(name ->
+            System.getProperty("java.class.path")
+                .replace("_2.13/", "/")
+                .contains("/" + name + "/"));
   }
 
   @Test

@@ -41,12 +41,10 @@ final class DurableIntervalTest {
   void anInterruptedTaskStaysDue() throws InterruptedException {
     var interval = start();
     time.advance(WEEK);
-    assertThatThrownBy(
-            () ->
-                interval.runIfDue(
-                    () -> {
-                      throw new InterruptedException();
-                    }))
+    assertThatThrownBy(() ->
+            interval.runIfDue(() -> {
+              throw new InterruptedException();
+            }))
         .isInstanceOf(InterruptedException.class);
     start().runIfDue(() -> runs++);
     assertThat(runs).isOne();

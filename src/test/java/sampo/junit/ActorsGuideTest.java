@@ -75,28 +75,25 @@ final class ActorsGuideTest {
   record Ordered(String outcome) {}
 
   static Behavior<Ordered> ordering(ActorRef<Store.Command> store, ActorRef<Ordered> customer) {
-    return Behaviors.setup(
-        context -> {
-          context.ask(
-              Store.TxnReply.class,
-              store,
-              Duration.ofSeconds(15),
-              replyTo ->
-                  new Store.Txn(txn -> txn.ifAbsent("orders/7").put("orders/7", "bread"), replyTo),
-              (reply, noReply) ->
-                  switch (reply) {
-                    case Store.Committed done ->
-                        new Ordered(done.succeeded() ? "placed" : "duplicate");
-                    case Store.Rejected no -> new Ordered("not placed: " + no.cause().getMessage());
-                    case Store.OutcomeUnknown unknown -> new Ordered("perhaps placed");
-                    case null -> new Ordered("perhaps placed");
-                  });
-          return Behaviors.receiveMessage(
-              ordered -> {
-                customer.tell(ordered);
-                return Behaviors.stopped();
+    return Behaviors.setup(context -> {
+      context.ask(
+          Store.TxnReply.class,
+          store,
+          Duration.ofSeconds(15),
+          replyTo ->
+              new Store.Txn(txn -> txn.ifAbsent("orders/7").put("orders/7", "bread"), replyTo),
+          (reply, noReply) ->
+              switch (reply) {
+                case Store.Committed done -> new Ordered(done.succeeded() ? "placed" : "duplicate");
+                case Store.Rejected no -> new Ordered("not placed: " + no.cause().getMessage());
+                case Store.OutcomeUnknown unknown -> new Ordered("perhaps placed");
+                case null -> new Ordered("perhaps placed");
               });
-        });
+      return Behaviors.receiveMessage(ordered -> {
+        customer.tell(ordered);
+        return Behaviors.stopped();
+      });
+    });
   }
 
   @Test
@@ -123,20 +120,19 @@ final class ActorsGuideTest {
 
   static Behavior<Store.SubscriptionEvent> following(
       ActorRef<Store.Command> store, Consumer<WatchUpdate> cache) {
-    return Behaviors.setup(
-        context -> {
-          store.tell(new Store.Subscribe("config/", context.getSelf()));
-          return Behaviors.receive(Store.SubscriptionEvent.class)
-              .onMessage(
-                  Store.Update.class,
-                  update -> {
-                    cache.accept(update.change());
-                    update.confirm(); // asks for the next one
-                    return Behaviors.same();
-                  })
-              .onMessage(Store.Rejected.class, ended -> Behaviors.stopped())
-              .build();
-        });
+    return Behaviors.setup(context -> {
+      store.tell(new Store.Subscribe("config/", context.getSelf()));
+      return Behaviors.receive(Store.SubscriptionEvent.class)
+          .onMessage(
+              Store.Update.class,
+              update -> {
+                cache.accept(update.change());
+                update.confirm(); // asks for the next one
+                return Behaviors.same();
+              })
+          .onMessage(Store.Rejected.class, ended -> Behaviors.stopped())
+          .build();
+    });
   }
 
   @Test
@@ -163,25 +159,24 @@ final class ActorsGuideTest {
   }
 
   static Behavior<Store.OwnerEvent> leading(ActorRef<Store.Command> store, Job job) {
-    return Behaviors.setup(
-        context -> {
-          store.tell(new Store.Acquire("billing", "node-1", context.getSelf()));
-          return Behaviors.receive(
-              (unused, event) -> {
-                switch (event) {
-                  case Store.Acquired won -> job.start(won.fencingToken());
-                  case Store.Lost lost -> job.stop();
-                  case Store.Rejected no -> throw new IllegalStateException(no.cause());
-                }
-                return Behaviors.same();
-              },
-              (unused, signal) -> {
-                if (signal instanceof PostStop || signal instanceof PreRestart) {
-                  job.stop(); // an actor that stops gets no Lost
-                }
-                return Behaviors.same();
-              });
-        });
+    return Behaviors.setup(context -> {
+      store.tell(new Store.Acquire("billing", "node-1", context.getSelf()));
+      return Behaviors.receive(
+          (unused, event) -> {
+            switch (event) {
+              case Store.Acquired won -> job.start(won.fencingToken());
+              case Store.Lost lost -> job.stop();
+              case Store.Rejected no -> throw new IllegalStateException(no.cause());
+            }
+            return Behaviors.same();
+          },
+          (unused, signal) -> {
+            if (signal instanceof PostStop || signal instanceof PreRestart) {
+              job.stop(); // an actor that stops gets no Lost
+            }
+            return Behaviors.same();
+          });
+    });
   }
 
   private static final class Job {
@@ -215,10 +210,9 @@ final class ActorsGuideTest {
   static void observe(ActorSystem<?> system) {
     SampoCluster.get(system)
         .member()
-        .ifPresent(
-            member -> {
-              member.whenReady().thenRun(() -> log.info("{} serves", member.name()));
-              member.whenStopped().whenComplete((stopped, failure) -> system.terminate());
-            });
+        .ifPresent(member -> {
+          member.whenReady().thenRun(() -> log.info("{} serves", member.name()));
+          member.whenStopped().whenComplete((stopped, failure) -> system.terminate());
+        });
   }
 }

@@ -176,24 +176,21 @@ final class PekkoDocumentTest {
   }
 
   private static void observe(SampoClient client, MeterRegistry registry, Tracer tracer) {
-    client.observe(
-        operation ->
-            ended ->
-                Timer.builder("sampo.requests")
-                    .tag("operation", operation)
-                    .tag("outcome", ended.outcome())
-                    .register(registry)
-                    .record(ended.duration()));
+    client.observe(operation ->
+        ended ->
+            Timer.builder("sampo.requests")
+                .tag("operation", operation)
+                .tag("outcome", ended.outcome())
+                .register(registry)
+                .record(ended.duration()));
 
-    client.observe(
-        operation -> {
-          var span =
-              tracer.spanBuilder("sampo " + operation).setSpanKind(SpanKind.CLIENT).startSpan();
-          return ended ->
-              span.setAttribute("outcome", ended.outcome())
-                  .setAttribute("attempts", ended.attempts())
-                  .end();
-        });
+    client.observe(operation -> {
+      var span = tracer.spanBuilder("sampo " + operation).setSpanKind(SpanKind.CLIENT).startSpan();
+      return ended ->
+          span.setAttribute("outcome", ended.outcome())
+              .setAttribute("attempts", ended.attempts())
+              .end();
+    });
   }
 
   @Test

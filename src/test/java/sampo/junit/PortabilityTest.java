@@ -139,19 +139,18 @@ final class PortabilityTest {
     await()
         .pollInterval(Duration.ofMillis(1))
         .ignoreExceptions()
-        .until(
-            () -> {
-              var key = ByteString.copyFromUtf8("k" + written);
-              node.kv().put(PutRequest.newBuilder().setKey(key).setValue(VALUE).build()).join();
-              written++;
-              for (Settings member : members) {
-                var journal = DataDirectory.journal(DataDirectory.of(member.dataDir()));
-                if (new Volumes(journal).all().firstKey() <= FIRST_RECORDS) {
-                  return false;
-                }
-              }
-              return true;
-            });
+        .until(() -> {
+          var key = ByteString.copyFromUtf8("k" + written);
+          node.kv().put(PutRequest.newBuilder().setKey(key).setValue(VALUE).build()).join();
+          written++;
+          for (Settings member : members) {
+            var journal = DataDirectory.journal(DataDirectory.of(member.dataDir()));
+            if (new Volumes(journal).all().firstKey() <= FIRST_RECORDS) {
+              return false;
+            }
+          }
+          return true;
+        });
   }
 
   private static long count(SampoNode node, boolean isLocal) {

@@ -55,22 +55,19 @@ final class ReadmeTest {
   }
 
   static Behavior<String> greeter(ActorRef<String> listener) {
-    return Behaviors.setup(
-        context -> {
-          var store = SampoStore.get(context.getSystem()).ref();
-          context.ask(
-              Store.GetReply.class,
-              store,
-              Duration.ofSeconds(15),
-              replyTo -> new Store.Get("greeting", replyTo),
-              (reply, failure) ->
-                  reply instanceof Store.Found found ? found.text() : "no greeting");
-          return Behaviors.receiveMessage(
-              greeting -> {
-                listener.tell(greeting);
-                return Behaviors.stopped();
-              });
-        });
+    return Behaviors.setup(context -> {
+      var store = SampoStore.get(context.getSystem()).ref();
+      context.ask(
+          Store.GetReply.class,
+          store,
+          Duration.ofSeconds(15),
+          replyTo -> new Store.Get("greeting", replyTo),
+          (reply, failure) -> reply instanceof Store.Found found ? found.text() : "no greeting");
+      return Behaviors.receiveMessage(greeting -> {
+        listener.tell(greeting);
+        return Behaviors.stopped();
+      });
+    });
   }
 
   private void putWithJetcd() {

@@ -94,10 +94,9 @@ final class BrokenPartsTest {
             core.actors()
                 .raft()
                 .tell(
-                    new Raft.Propose(
-                        () -> {
-                          throw new StackOverflowError("planted");
-                        }))),
+                    new Raft.Propose(() -> {
+                      throw new StackOverflowError("planted");
+                    }))),
     APPLIER(
         "the applier failed: IllegalStateException: entry 1/1 after ",
         (core, _) ->
@@ -126,10 +125,9 @@ final class BrokenPartsTest {
                 .threads()
                 .getLast()
                 .group()
-                .execute(
-                    () -> {
-                      throw new IllegalStateException("planted");
-                    })),
+                .execute(() -> {
+                  throw new IllegalStateException("planted");
+                })),
     CLIENT_PORT(
         "a thread client-port has ended",
         (_, frontend) -> frontend.threads().get(0).group().iterator().next().shutdownGracefully());
@@ -192,10 +190,9 @@ final class BrokenPartsTest {
     core.parts()
         .auth()
         .store()
-        .onChange(
-            () -> {
-              throw new IllegalStateException("planted");
-            });
+        .onChange(() -> {
+          throw new IllegalStateException("planted");
+        });
     var role = AuthRoleAddRequest.newBuilder().setName("reader").build();
     frontend.services().auth().addRole(role, CALLER).get(10, TimeUnit.SECONDS);
     put().get(10, TimeUnit.SECONDS);

@@ -59,10 +59,9 @@ final class PekkoClusterTest {
     folder = Folders.create("PekkoCluster-");
     var bare =
         Stream.of("m1", "m2", "m3")
-            .map(
-                name ->
-                    new MemberFlags(
-                        name, folder.resolve(name), Ports.free(), Ports.free(), "", List.of()))
+            .map(name ->
+                new MemberFlags(
+                    name, folder.resolve(name), Ports.free(), Ports.free(), "", List.of()))
             .toList();
     String all = bare.stream().map(one -> one.name() + "=" + one.peerUrl()).collect(joining(","));
     var options = TIMES.entrySet().stream().map(time -> "-Dpekko." + time).toArray(String[]::new);
@@ -118,11 +117,10 @@ final class PekkoClusterTest {
   private static void awaitAllUp() {
     await("all are up")
         .atMost(TIMEOUT)
-        .untilAsserted(
-            () -> {
-              assertThat(up()).as("%s", cluster().state()).isEqualTo(ALL);
-              assertThat(unreachable()).isEmpty();
-            });
+        .untilAsserted(() -> {
+          assertThat(up()).as("%s", cluster().state()).isEqualTo(ALL);
+          assertThat(unreachable()).isEmpty();
+        });
   }
 
   @Test
@@ -133,9 +131,8 @@ final class PekkoClusterTest {
     await("one is unreachable").atMost(TIMEOUT).until(() -> unreachable().size() == 1);
     await("the log names it")
         .atMost(TIMEOUT)
-        .until(
-            () ->
-                others.getLast().log().stream().anyMatch(line -> line.endsWith("is unreachable")));
+        .until(() ->
+            others.getLast().log().stream().anyMatch(line -> line.endsWith("is unreachable")));
     assertThat(up()).as("nobody is downed").isEqualTo(ALL);
     other.resume();
     awaitAllUp();
@@ -159,11 +156,10 @@ final class PekkoClusterTest {
     others.get(0).awaitServing();
     await("the restarted one leads")
         .atMost(TIMEOUT)
-        .until(
-            () -> {
-              first.transferLeadership();
-              return others.get(0).leads();
-            });
+        .until(() -> {
+          first.transferLeadership();
+          return others.get(0).leads();
+        });
     await("the restarted one is up")
         .atMost(TIMEOUT)
         .until(() -> up().equals(Set.of("sampo-m1", "sampo-m2")) && unreachable().isEmpty());

@@ -43,15 +43,13 @@ final class RestartInProcessTest {
       put(member, "later");
       await()
           .pollInterval(Duration.ofSeconds(1))
-          .until(
-              () -> {
-                System.gc();
-                return old.refersTo(null);
-              });
+          .until(() -> {
+            System.gc();
+            return old.refersTo(null);
+          });
       assertThat(calls(stopped))
-          .allSatisfy(
-              call ->
-                  assertThat(call.exceptionNow()).hasMessageContaining(EtcdError.STOPPED.text()));
+          .allSatisfy(call ->
+              assertThat(call.exceptionNow()).hasMessageContaining(EtcdError.STOPPED.text()));
     }
   }
 

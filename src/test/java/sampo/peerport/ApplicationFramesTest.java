@@ -91,11 +91,10 @@ final class ApplicationFramesTest {
             "sampo", ActorSystemSetup.create(config, filter, new PeerTls(tls, peers)));
     StalledConnections.abortAtEndOf(member);
     var recorder =
-        Behaviors.<Object>receiveMessage(
-            message -> {
-              request.complete(message);
-              return Behaviors.same();
-            });
+        Behaviors.<Object>receiveMessage(message -> {
+          request.complete(message);
+          return Behaviors.same();
+        });
     var _ = Adapter.toTyped(member).systemActorOf(recorder, AskProtocol.NAME, Props.empty());
     server = address(member) + AskProtocol.PATH;
   }
@@ -198,12 +197,11 @@ final class ApplicationFramesTest {
     var connections = member.actorSelection("/system/IO-TCP/connection-*");
     await()
         .pollInterval(Duration.ofMillis(10))
-        .until(
-            () -> {
-              connections.tell(PoisonPill.getInstance(), ActorRef.noSender());
-              clients.sweep();
-              return !clients.isFull();
-            });
+        .until(() -> {
+          connections.tell(PoisonPill.getInstance(), ActorRef.noSender());
+          clients.sweep();
+          return !clients.isFull();
+        });
   }
 
   private ActorSystem startApplication(Map<String, Object> more) {

@@ -33,11 +33,10 @@ final class MemberRefProviderTest {
     var member = start(1, Map.of("pekko.remote.artery.untrusted-mode", "off"));
     Queue<Object> received = new ConcurrentLinkedQueue<>();
     var recorder =
-        Behaviors.<Object>receiveMessage(
-            message -> {
-              received.add(message);
-              return Behaviors.same();
-            });
+        Behaviors.<Object>receiveMessage(message -> {
+          received.add(message);
+          return Behaviors.same();
+        });
     var withRule = member.systemActorOf(recorder, AskProtocol.NAME, Props.empty());
     var withoutRule = member.systemActorOf(recorder, "private", Props.empty());
     var other = others.start(Map.of());

@@ -63,11 +63,10 @@ final class PeerInstrumentTest {
   private void deliver(PeerMessage message) {
     var raft = PlainRemoting.resolve(sender, systems.address(2) + Guardian.RAFT_PATH);
     await()
-        .until(
-            () -> {
-              raft.tell(message, ActorRef.noSender());
-              return !received.isEmpty();
-            });
+        .until(() -> {
+          raft.tell(message, ActorRef.noSender());
+          return !received.isEmpty();
+        });
   }
 
   private String metricsOf(ActorSystem<?> member) {
@@ -82,15 +81,13 @@ final class PeerInstrumentTest {
 
   private Behavior<Void> withRaftActor() {
     var raft =
-        Behaviors.<Raft.Message>receiveMessage(
-            message -> {
-              received.add(message);
-              return Behaviors.same();
-            });
-    return Behaviors.setup(
-        context -> {
-          context.spawn(raft, Guardian.RAFT_NAME);
-          return Behaviors.empty();
+        Behaviors.<Raft.Message>receiveMessage(message -> {
+          received.add(message);
+          return Behaviors.same();
         });
+    return Behaviors.setup(context -> {
+      context.spawn(raft, Guardian.RAFT_NAME);
+      return Behaviors.empty();
+    });
   }
 }

@@ -62,11 +62,10 @@ final class RemotingClientsTest {
     assertThat(clients.isFull()).as("an idle application keeps its place").isTrue();
     var connections = member.classicSystem().actorSelection("/system/IO-TCP/connection-*");
     await()
-        .until(
-            () -> {
-              connections.tell(PoisonPill.getInstance(), ActorRef.noSender());
-              return !clients.isFull();
-            });
+        .until(() -> {
+          connections.tell(PoisonPill.getInstance(), ActorRef.noSender());
+          return !clients.isFull();
+        });
     await().until(() -> reaches(application));
     assertThat(clients.isFull()).isTrue();
   }

@@ -75,11 +75,10 @@ final class RemotingLogFilterTest {
     int messages = 100;
     Queue<String> loggers = new ConcurrentLinkedQueue<>();
     var listener =
-        Behaviors.<Logging.LogEvent>receiveMessage(
-            event -> {
-              loggers.add(event.logClass().getName());
-              return Behaviors.same();
-            });
+        Behaviors.<Logging.LogEvent>receiveMessage(event -> {
+          loggers.add(event.logClass().getName());
+          return Behaviors.same();
+        });
     try (var systems = PeerSystems.of(7, 1);
         var others = new PlainRemoting()) {
       var member = systems.start(1, Behaviors.empty(), PlainRemoting.LONG_TIMEOUTS);

@@ -32,11 +32,9 @@ final class EtcdBootstrapTest {
       var started = nodes.bootstrap(NODES, Map.of("sampo.client.endpoints", endpoints));
       await()
           .atMost(Duration.ofMinutes(2))
-          .untilAsserted(
-              () ->
-                  assertThat(started)
-                      .allSatisfy(
-                          node -> assertThat(Applications.membersUp(node)).isEqualTo(NODES)));
+          .untilAsserted(() ->
+              assertThat(started)
+                  .allSatisfy(node -> assertThat(Applications.membersUp(node)).isEqualTo(NODES)));
     }
   }
 }

@@ -55,11 +55,10 @@ final class IdleLeasesTest {
       long begun = System.nanoTime();
       ClientSystem.get(node)
           .client()
-          .observe(
-              _ -> {
-                requests.incrementAndGet();
-                return _ -> {};
-              });
+          .observe(_ -> {
+            requests.incrementAndGet();
+            return _ -> {};
+          });
 
       await().until(() -> requests.get() >= COUNTED_REQUESTS);
 

@@ -38,11 +38,9 @@ final class JoinDeciderTest {
       var started = nodes.bootstrap(NODES, Map.of("sampo.client.endpoints", endpoints));
       await()
           .atMost(LONG)
-          .untilAsserted(
-              () ->
-                  assertThat(started)
-                      .allSatisfy(
-                          node -> assertThat(Applications.membersUp(node)).isEqualTo(NODES)));
+          .untilAsserted(() ->
+              assertThat(started)
+                  .allSatisfy(node -> assertThat(Applications.membersUp(node)).isEqualTo(NODES)));
       nodes.close();
     }
   }

@@ -76,13 +76,12 @@ final class JoinDecisionTest {
     var self = Cluster.get(system).selfAddress();
     var responses =
         Set.of(responding).stream()
-            .map(
-                port ->
-                    new SeedNodesObservation(
-                        now,
-                        target(port),
-                        port == SELF ? self : new Address("pekko", "shop", "127.0.0.1", port),
-                        CollectionConverters.asScala(Set.<Address>of()).toSet()))
+            .map(port ->
+                new SeedNodesObservation(
+                    now,
+                    target(port),
+                    port == SELF ? self : new Address("pekko", "shop", "127.0.0.1", port),
+                    CollectionConverters.asScala(Set.<Address>of()).toSet()))
             .collect(Collectors.toSet());
     var targets = discovered.stream().map(JoinDecisionTest::target).toList();
     var found =

@@ -164,14 +164,13 @@ abstract class LeaseRules {
   private CompletableFuture<Void> timeOutAfterTheWrite(SampoLease lease, AtomicInteger writes) {
     var written = new CompletableFuture<Void>();
     var arrives = new CompletableFuture<Void>();
-    client.observe(
-        operation ->
-            _ -> {
-              if (operation.equals("TXN") && writes.incrementAndGet() == 1) {
-                written.complete(null);
-                arrives.join();
-              }
-            });
+    client.observe(operation ->
+        _ -> {
+          if (operation.equals("TXN") && writes.incrementAndGet() == 1) {
+            written.complete(null);
+            arrives.join();
+          }
+        });
     var late = lease.acquire(noteLoss());
     get(written);
     time.jump(Duration.ofSeconds(61));
@@ -203,11 +202,10 @@ abstract class LeaseRules {
     get(client.delete("pekko/leases/" + name));
     // The jump has timed the watch out, which then waits before it asks again.
     await()
-        .until(
-            () -> {
-              time.jump(Duration.ofSeconds(10));
-              return retryIsTold.isDone();
-            });
+        .until(() -> {
+          time.jump(Duration.ofSeconds(10));
+          return retryIsTold.isDone();
+        });
     assertThat(losses).isEmpty();
   }
 
@@ -217,12 +215,11 @@ abstract class LeaseRules {
     timeOutAfterTheWrite(lease, new AtomicInteger()).complete(null);
 
     await()
-        .until(
-            () -> {
-              assertThat(lease.checkLease()).isFalse();
-              time.jump(Duration.ofSeconds(10));
-              return get(client.get("pekko/leases/" + name)).getKvsCount() == 0;
-            });
+        .until(() -> {
+          assertThat(lease.checkLease()).isFalse();
+          time.jump(Duration.ofSeconds(10));
+          return get(client.get("pekko/leases/" + name)).getKvsCount() == 0;
+        });
   }
 
   @Test
@@ -263,11 +260,10 @@ abstract class LeaseRules {
     var stopped = new CompletableFuture<Void>();
     var lease = lease("one");
     get(
-        lease.acquire(
-            _ -> {
-              told.complete(null);
-              stopped.join();
-            }));
+        lease.acquire(_ -> {
+          told.complete(null);
+          stopped.join();
+        }));
 
     var closed = sessions.close();
     get(told);

@@ -73,13 +73,12 @@ final class SharedLeasesTest {
     var client = SampoClient.create(application, settings);
     var grants = new AtomicInteger();
     var polls = new AtomicInteger();
-    client.observe(
-        operation -> {
-          grants.addAndGet(operation.equals("LEASE_GRANT") ? 1 : 0);
-          int poll = operation.equals("WATCH") ? 1 : 0;
-          polls.addAndGet(poll);
-          return _ -> polls.addAndGet(-poll);
-        });
+    client.observe(operation -> {
+      grants.addAndGet(operation.equals("LEASE_GRANT") ? 1 : 0);
+      int poll = operation.equals("WATCH") ? 1 : 0;
+      polls.addAndGet(poll);
+      return _ -> polls.addAndGet(-poll);
+    });
     var leases = acquire(client, 1000);
     assertThat(grants).hasValue(1);
     await().untilAsserted(() -> assertThat(polls).hasValue(1));

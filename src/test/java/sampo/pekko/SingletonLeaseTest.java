@@ -101,27 +101,26 @@ final class SingletonLeaseTest {
   }
 
   private Behavior<String> singleton(ActorSystem<Void> node) {
-    return Behaviors.setup(
-        context -> {
-          running.put(node.address(), context.getSelf());
-          overlaps.addAndGet(running.size() - 1);
-          return Behaviors.receive(String.class)
-              .onMessage(
-                  String.class,
-                  message -> message.equals(STOP) && stopsSlowly,
-                  _ -> {
-                    stopping.complete(context.getSelf());
-                    return Behaviors.same();
-                  })
-              .onAnyMessage(_ -> Behaviors.stopped())
-              .onSignal(
-                  PostStop.class,
-                  _ -> {
-                    running.remove(node.address());
-                    return Behaviors.same();
-                  })
-              .build();
-        });
+    return Behaviors.setup(context -> {
+      running.put(node.address(), context.getSelf());
+      overlaps.addAndGet(running.size() - 1);
+      return Behaviors.receive(String.class)
+          .onMessage(
+              String.class,
+              message -> message.equals(STOP) && stopsSlowly,
+              _ -> {
+                stopping.complete(context.getSelf());
+                return Behaviors.same();
+              })
+          .onAnyMessage(_ -> Behaviors.stopped())
+          .onSignal(
+              PostStop.class,
+              _ -> {
+                running.remove(node.address());
+                return Behaviors.same();
+              })
+          .build();
+    });
   }
 
   /// Starts a cluster of one node, and waits until its manager has read the key of the lease.
@@ -130,13 +129,12 @@ final class SingletonLeaseTest {
     var asked = new CompletableFuture<Void>();
     ClientSystem.get(node)
         .client()
-        .observe(
-            operation ->
-                _ -> {
-                  if (operation.equals("RANGE")) {
-                    asked.complete(null);
-                  }
-                });
+        .observe(operation ->
+            _ -> {
+              if (operation.equals("RANGE")) {
+                asked.complete(null);
+              }
+            });
     Cluster.get(node).manager().tell(Join.create(node.address()));
     manage(node, api);
     await().until(asked::isDone);

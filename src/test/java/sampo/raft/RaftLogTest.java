@@ -139,13 +139,11 @@ final class RaftLogTest {
 
   @Test
   void refusesEntriesThatDoNotFollowItsStart() {
-    assertThatThrownBy(
-            () ->
-                new RaftLog(EntryId.ZERO, id(3, 2), List.of(id(1, 1)), ALONE, List.of(), List.of()))
+    assertThatThrownBy(() ->
+            new RaftLog(EntryId.ZERO, id(3, 2), List.of(id(1, 1)), ALONE, List.of(), List.of()))
         .isInstanceOf(IllegalStateException.class);
-    assertThatThrownBy(
-            () ->
-                new RaftLog(EntryId.ZERO, EntryId.ZERO, List.of(), ALONE, List.of(), entries(2, 1)))
+    assertThatThrownBy(() ->
+            new RaftLog(EntryId.ZERO, EntryId.ZERO, List.of(), ALONE, List.of(), entries(2, 1)))
         .isInstanceOf(IllegalStateException.class);
   }
 

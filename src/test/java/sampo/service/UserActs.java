@@ -282,11 +282,10 @@ final class UserActs {
     var listener = new Listener<R>(isEnough);
     var requests = new CompletableFuture<RequestListener<Q>>();
     user.thread()
-        .execute(
-            () -> {
-              requests.complete(method.apply(listener, user));
-              requests.join().next(request);
-            });
+        .execute(() -> {
+          requests.complete(method.apply(listener, user));
+          requests.join().next(request);
+        });
     try {
       return listener.end.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
     } finally {

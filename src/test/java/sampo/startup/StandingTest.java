@@ -45,11 +45,10 @@ final class StandingTest {
             "this member has no data",
             waiting(Intent.BOOTSTRAPS, 0xf000_0000_0000_00abL),
             "this member has no data, and would bootstrap the cluster f0000000000000ab")
-        .forEach(
-            (standing, text) -> {
-              assertThat(standing.encode(Set.of())).isEqualTo(new Failed(text));
-              assertThat(Standing.decode(new Failed(text))).isEqualTo(standing);
-            });
+        .forEach((standing, text) -> {
+          assertThat(standing.encode(Set.of())).isEqualTo(new Failed(text));
+          assertThat(Standing.decode(new Failed(text))).isEqualTo(standing);
+        });
   }
 
   @Test

@@ -59,20 +59,13 @@ final class StartupRulesTest {
     for (int round = 0; round < 4; round++) {
       var standings = new HashMap<>(others);
       waiting.forEach((address, each) -> standings.put(address, each.standing(false)));
-      waiting.replaceAll(
-          (_, each) -> {
-            var responses = new HashMap<String, Standing>();
-            each.toAsk()
-                .forEach(
-                    to -> responses.put(to, standings.getOrDefault(to, new Standing.Silent())));
-            return Evidence.of(
-                each.flags(),
-                each.replicas(),
-                each.disk(),
-                each.backups(),
-                responses,
-                isSilenceLong);
-          });
+      waiting.replaceAll((_, each) -> {
+        var responses = new HashMap<String, Standing>();
+        each.toAsk()
+            .forEach(to -> responses.put(to, standings.getOrDefault(to, new Standing.Silent())));
+        return Evidence.of(
+            each.flags(), each.replicas(), each.disk(), each.backups(), responses, isSilenceLong);
+      });
     }
     return StartupRules.decide(waiting.get(name + ":1"));
   }
@@ -314,9 +307,8 @@ final class StartupRulesTest {
     var list = MemberListResponse.newBuilder();
     flags
         .namesById()
-        .forEach(
-            (id, name) ->
-                list.addMembersBuilder().setID(id.value()).addPeerURLs("http://" + name + ":1"));
+        .forEach((id, name) ->
+            list.addMembersBuilder().setID(id.value()).addPeerURLs("http://" + name + ":1"));
     list.getHeaderBuilder().setRevision(1).setClusterId(flags.clusterId());
     return list;
   }

@@ -260,11 +260,10 @@ final class LevelDbCopyTest {
   private Result assemble(Map<Integer, String> patterns) throws IOException {
     var copy = new HashMap<String, Copied>();
     new TreeMap<>(patterns)
-        .forEach(
-            (at, pattern) ->
-                moments.get(at).files.entrySet().stream()
-                    .filter(file -> file.getKey().matches(pattern))
-                    .forEach(file -> copy.put(file.getKey(), new Copied(file.getValue(), at))));
+        .forEach((at, pattern) ->
+            moments.get(at).files.entrySet().stream()
+                .filter(file -> file.getKey().matches(pattern))
+                .forEach(file -> copy.put(file.getKey(), new Copied(file.getValue(), at))));
     return assemble(copy, patterns.toString());
   }
 
@@ -339,11 +338,9 @@ final class LevelDbCopyTest {
       moments
           .getLast()
           .files
-          .forEach(
-              (name, bytes) ->
-                  copy.put(
-                      name,
-                      new Copied(name.startsWith(emptied) ? ByteBuffer.allocate(0) : bytes, -1)));
+          .forEach((name, bytes) ->
+              copy.put(
+                  name, new Copied(name.startsWith(emptied) ? ByteBuffer.allocate(0) : bytes, -1)));
       assertThat(assemble(copy, emptied).writes).isEqualTo(2);
       former.forEach(copy::putIfAbsent);
       assertThatThrownBy(() -> assemble(copy, emptied)).hasMessageContaining("of another store");

@@ -46,12 +46,11 @@ final class LevelDbImageTest {
     Path database = root.resolve("database");
     try (Backend backend = open(database, isNative)) {
       var compactions =
-          CompletableFuture.runAsync(
-              () -> {
-                for (int i = 0; i < 200 && !isDone.get(); i++) {
-                  backend.compact(FIRST, LAST);
-                }
-              });
+          CompletableFuture.runAsync(() -> {
+            for (int i = 0; i < 200 && !isDone.get(); i++) {
+              backend.compact(FIRST, LAST);
+            }
+          });
       for (int round = 0; round < 12; round++) {
         Path links = Files.createDirectory(root.resolve("links" + round));
         var image = new LevelDbImage(database, links);
@@ -82,12 +81,11 @@ final class LevelDbImageTest {
     var image = new LevelDbImage(database, links);
     var pauses = new AtomicInteger();
 
-    image.take(
-        () -> {
-          if (pauses.incrementAndGet() == 1000) {
-            assertThatNoException().isThrownBy(() -> Files.write(manifest, whole));
-          }
-        });
+    image.take(() -> {
+      if (pauses.incrementAndGet() == 1000) {
+        assertThatNoException().isThrownBy(() -> Files.write(manifest, whole));
+      }
+    });
 
     assertThat(pauses).hasValue(1000);
     assertThat(read(copy(links, image.finish()), true)).isEqualTo(rows);

@@ -128,14 +128,13 @@ final class MetadataFilesTest {
     var isDone = new AtomicBoolean();
     try (var backend = open(isNative, ALWAYS)) {
       var calls =
-          CompletableFuture.runAsync(
-              () -> {
-                for (byte i = 0; !isDone.get(); i++) {
-                  byte[] value = {i};
-                  backend.write(sink -> sink.put(KEY, value), false);
-                  assertThat(backend.get(KEY)).isEqualTo(value);
-                }
-              });
+          CompletableFuture.runAsync(() -> {
+            for (byte i = 0; !isDone.get(); i++) {
+              byte[] value = {i};
+              backend.write(sink -> sink.put(KEY, value), false);
+              assertThat(backend.get(KEY)).isEqualTo(value);
+            }
+          });
       for (int i = 0; i < 100 && openings.get() < 10; i++) {
         backend.compact(KEY, LAST);
       }

@@ -178,10 +178,9 @@ final class MixedFilesTest {
   void aVolumeOfAnotherLogDoesNotCountAlthoughItFits() throws IOException {
     try (var log = openLog()) {
       Stream.of("b", "b", "b")
-          .forEach(
-              type ->
-                  log.append(
-                      List.of(new RecordLog.NumberedRecord(log.last() + 1, type, new byte[500]))));
+          .forEach(type ->
+              log.append(
+                  List.of(new RecordLog.NumberedRecord(log.last() + 1, type, new byte[500]))));
       Stream.of("b", "b").forEach(type -> append(log, type));
     }
     var last = copyOf(member);

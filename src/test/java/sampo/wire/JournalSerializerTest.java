@@ -149,14 +149,13 @@ final class JournalSerializerTest {
     Arbitrary<List<byte[]>> values =
         Arbitraries.bytes().array(byte[].class).ofMaxSize(300).list().ofMaxSize(9);
     return Combinators.combine(number, hardState, previous, values, number)
-        .as(
-            (n, state, before, data, term) -> {
-              var entries = new ArrayList<Entry>();
-              for (byte[] bytes : data) {
-                long index = before.index() + 1 + entries.size();
-                entries.add(Entry.proposal(index, term, ByteString.copyFrom(bytes)));
-              }
-              return new JournalEvent(n, state, before, entries);
-            });
+        .as((n, state, before, data, term) -> {
+          var entries = new ArrayList<Entry>();
+          for (byte[] bytes : data) {
+            long index = before.index() + 1 + entries.size();
+            entries.add(Entry.proposal(index, term, ByteString.copyFrom(bytes)));
+          }
+          return new JournalEvent(n, state, before, entries);
+        });
   }
 }

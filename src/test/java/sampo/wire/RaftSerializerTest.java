@@ -106,17 +106,16 @@ final class RaftSerializerTest {
   Stream<DynamicTest> releasedLayoutsNeverChange() throws IOException {
     Map<String, String> golden = Golden.read("raft.txt");
     return SENT.stream()
-        .map(
-            message ->
-                dynamicTest(
-                    serializer.manifest(message),
-                    () -> {
-                      String hex = golden.get(serializer.manifest(message));
-                      byte[] bytes = serializer.toBinary(message);
-                      assertThat(HexFormat.of().formatHex(bytes)).isEqualTo(hex);
-                      assertThat(serializer.fromBinary(bytes, serializer.manifest(message)))
-                          .isEqualTo(message);
-                    }));
+        .map(message ->
+            dynamicTest(
+                serializer.manifest(message),
+                () -> {
+                  String hex = golden.get(serializer.manifest(message));
+                  byte[] bytes = serializer.toBinary(message);
+                  assertThat(HexFormat.of().formatHex(bytes)).isEqualTo(hex);
+                  assertThat(serializer.fromBinary(bytes, serializer.manifest(message)))
+                      .isEqualTo(message);
+                }));
   }
 
   @Property(tries = 300)
@@ -259,16 +258,15 @@ final class RaftSerializerTest {
         Combinators.combine(from, number, id, values, number)
             .as((f, t, p, v, c) -> new Raft.AppendEntries(f, t, p, entriesAfter(p, v), c)),
         Combinators.combine(from, id, values, Arbitraries.integers().greaterOrEqual(0))
-            .as(
-                (f, p, v, offset) ->
-                    new Raft.AppendPart(
-                        f,
-                        9,
-                        p,
-                        Entry.proposal(p.index() + 1, 9, ByteString.copyFrom(v)),
-                        offset,
-                        7,
-                        8)),
+            .as((f, p, v, offset) ->
+                new Raft.AppendPart(
+                    f,
+                    9,
+                    p,
+                    Entry.proposal(p.index() + 1, 9, ByteString.copyFrom(v)),
+                    offset,
+                    7,
+                    8)),
         Combinators.combine(from, number, number).as(Raft.AppendEntriesAccepted::new),
         Combinators.combine(from, number, number, id).as(Raft.AppendEntriesRejected::new),
         Combinators.combine(from, number, number, number).as(Raft.Heartbeat::new),
@@ -277,10 +275,9 @@ final class RaftSerializerTest {
         Combinators.combine(from, number).as(Raft.TimeoutNow::new),
         Combinators.combine(from, number, number, values).as(Raft.ForwardProposals::new),
         Combinators.combine(from, number, values, Arbitraries.integers().greaterOrEqual(0))
-            .as(
-                (f, n, v, offset) ->
-                    new Raft.ForwardPart(
-                        f, 9, n, new RequestId(n, 3), ByteString.copyFrom(v), offset, 7)),
+            .as((f, n, v, offset) ->
+                new Raft.ForwardPart(
+                    f, 9, n, new RequestId(n, 3), ByteString.copyFrom(v), offset, 7)),
         Combinators.combine(from, number, number).as(Raft.ReadIndex::new),
         Combinators.combine(from, number, number, number).as(Raft.ReadIndexReply::new),
         Combinators.combine(from, number, number).as(Raft.IsBootstrapped::new),
@@ -290,14 +287,13 @@ final class RaftSerializerTest {
 
   private static List<Entry> entriesAfter(EntryId previous, List<ByteString> values) {
     return IntStream.range(0, values.size())
-        .mapToObj(
-            i -> {
-              long index = previous.index() + 1 + i;
-              ByteString value = values.get(i);
-              return value.isEmpty()
-                  ? Entry.noOp(index, previous.term())
-                  : Entry.proposal(index, previous.term(), value);
-            })
+        .mapToObj(i -> {
+          long index = previous.index() + 1 + i;
+          ByteString value = values.get(i);
+          return value.isEmpty()
+              ? Entry.noOp(index, previous.term())
+              : Entry.proposal(index, previous.term(), value);
+        })
         .toList();
   }
 

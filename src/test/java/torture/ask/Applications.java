@@ -160,21 +160,19 @@ public final class Applications implements AutoCloseable {
   /// that every copy equals the store.
   public void checkLiveness() throws InterruptedException {
     recovery.await(this::keysWithoutOwner);
-    recovery.retry(
-        () ->
-            get(
-                CompletableFuture.allOf(
-                    lockNames.stream()
-                        .map(this::takeAndRelease)
-                        .toArray(CompletableFuture<?>[]::new))));
-    recovery.await(
-        () -> {
-          var value = ByteString.copyFromUtf8(Long.toHexString(random.nextLong()));
-          try (var leader = get(reader().session().campaign(election(), value, Duration.ZERO))) {
-            awaitCopies(leader, value.toStringUtf8());
-            return leader.isHeld() ? Optional.empty() : Optional.of("no leader keeps its session");
-          }
-        });
+    recovery.retry(() ->
+        get(
+            CompletableFuture.allOf(
+                lockNames.stream()
+                    .map(this::takeAndRelease)
+                    .toArray(CompletableFuture<?>[]::new))));
+    recovery.await(() -> {
+      var value = ByteString.copyFromUtf8(Long.toHexString(random.nextLong()));
+      try (var leader = get(reader().session().campaign(election(), value, Duration.ZERO))) {
+        awaitCopies(leader, value.toStringUtf8());
+        return leader.isHeld() ? Optional.empty() : Optional.of("no leader keeps its session");
+      }
+    });
   }
 
   private CompletableFuture<Void> takeAndRelease(String lock) {
@@ -228,12 +226,11 @@ public final class Applications implements AutoCloseable {
     /// Checks that the owners learn that a restore has taken their keys. Afterwards each client has
     /// had a linearizable response, so later writes cannot hide the restore from it.
     public void checkLost() throws InterruptedException {
-      recovery.await(
-          () ->
-              held.stream()
-                  .filter(HeldLock::isHeld)
-                  .findFirst()
-                  .map(lock -> "an owner still counts on its key " + lock.key().toStringUtf8()));
+      recovery.await(() ->
+          held.stream()
+              .filter(HeldLock::isHeld)
+              .findFirst()
+              .map(lock -> "an owner still counts on its key " + lock.key().toStringUtf8()));
       awaitReads();
     }
   }

@@ -69,10 +69,9 @@ final class AskCheckersTest {
     for (var effect : effects) {
       attempts.add(new PutAttempt(ByteString.copyFromUtf8(KEY), attempts.size() + 1, 0, 0, effect));
     }
-    return broken(
-        violations ->
-            PutChecker.judge(
-                "a client", attempts, isNumbered, EventHistory.of(events.stream()), violations));
+    return broken(violations ->
+        PutChecker.judge(
+            "a client", attempts, isNumbered, EventHistory.of(events.stream()), violations));
   }
 
   private static PutAttempt.Effect at(long revision) {
@@ -177,12 +176,10 @@ final class AskCheckersTest {
   }
 
   private static List<Guarantee> brokenByUpdates(WatchUpdate... updates) {
-    return broken(
-        violations -> {
-          var judge = judge(violations);
-          Stream.of(updates)
-              .forEach(update -> judge.judge(new WatchClient.Received(SECOND, update)));
-        });
+    return broken(violations -> {
+      var judge = judge(violations);
+      Stream.of(updates).forEach(update -> judge.judge(new WatchClient.Received(SECOND, update)));
+    });
   }
 
   private static WatchChecker judge(Consumer<Violation> violations) {
@@ -242,14 +239,13 @@ final class AskCheckersTest {
   }
 
   private static List<Guarantee> brokenByDelay(ServedTime served, long put, long received) {
-    return broken(
-        violations -> {
-          var judge = judge(violations);
-          judge.judge(new WatchClient.Received(0, list(2, 0)));
-          judge.judge(new WatchClient.Received(received * SECOND, events(3, 1)));
-          var key = ByteString.copyFromUtf8(KEY);
-          var attempt = new PutAttempt(key, 2, 0, put * SECOND, at(3));
-          judge.judgeDelays(List.of(attempt), served);
-        });
+    return broken(violations -> {
+      var judge = judge(violations);
+      judge.judge(new WatchClient.Received(0, list(2, 0)));
+      judge.judge(new WatchClient.Received(received * SECOND, events(3, 1)));
+      var key = ByteString.copyFromUtf8(KEY);
+      var attempt = new PutAttempt(key, 2, 0, put * SECOND, at(3));
+      judge.judgeDelays(List.of(attempt), served);
+    });
   }
 }

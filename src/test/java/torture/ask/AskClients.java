@@ -86,26 +86,24 @@ public final class AskClients implements AutoCloseable {
     this.lock = prefix + "lock";
     this.putClients =
         PUT_SETTINGS.stream()
-            .map(
-                settings ->
-                    new PutClient(
-                        access,
-                        settings,
-                        prefix + "put" + PUT_SETTINGS.indexOf(settings),
-                        clock,
-                        () -> isStopped))
+            .map(settings ->
+                new PutClient(
+                    access,
+                    settings,
+                    prefix + "put" + PUT_SETTINGS.indexOf(settings),
+                    clock,
+                    () -> isStopped))
             .toList();
     this.watchClients =
         Stream.of(Duration.ZERO, SLOW)
-            .map(
-                pause ->
-                    new WatchClient(
-                        pause.isZero() ? "the waiting watch" : "the slow watch",
-                        access,
-                        prefix,
-                        pause,
-                        clock,
-                        lastRevision::get))
+            .map(pause ->
+                new WatchClient(
+                    pause.isZero() ? "the waiting watch" : "the slow watch",
+                    access,
+                    prefix,
+                    pause,
+                    clock,
+                    lastRevision::get))
             .toList();
     putClients.forEach(client -> running.add(writers.submit(client)));
     for (int i = 0; i < OWNERS; i++) {
@@ -181,10 +179,9 @@ public final class AskClients implements AutoCloseable {
   /// @param writes when each successful write of any client ended
   public AskFindings judge(EventHistory eventHistory, LongStream writes) {
     var served = new ServedTime(writes);
-    putClients.forEach(
-        client ->
-            PutChecker.judge(
-                "a client", client.attempts(), !access.isGrpc(), eventHistory, violations::add));
+    putClients.forEach(client ->
+        PutChecker.judge(
+            "a client", client.attempts(), !access.isGrpc(), eventHistory, violations::add));
     LockChecker.judge(lock, turns, violations::add);
     var longestDelay = Duration.ZERO;
     for (var client : watchClients) {

@@ -76,15 +76,14 @@ final class PlainClient {
     txn.addSuccess(RequestOp.newBuilder().setRequestDeleteRange(deletion));
     txn.addFailure(RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(COUNT)));
     call(member -> member.kv(DEADLINE).txn(txn.build()))
-        .ifPresent(
-            response -> {
-              if (response.getSucceeded()) {
-                count = next;
-                lastWrite = response.getHeader().getRevision();
-              } else {
-                count = response.getResponses(0).getResponseRange().getKvs(0).getVersion();
-              }
-            });
+        .ifPresent(response -> {
+          if (response.getSucceeded()) {
+            count = next;
+            lastWrite = response.getHeader().getRevision();
+          } else {
+            count = response.getResponses(0).getResponseRange().getKvs(0).getVersion();
+          }
+        });
   }
 
   private static ByteString cachedKey(long number) {

@@ -166,17 +166,16 @@ final class RecipeLoad implements Workload {
   @Override
   public void check(Application reader, Consumer<String> violations) {
     deletedKeys.forEach(violations);
-    turns.forEach(
-        (name, ofName) -> {
-          if (name.equals(SEMAPHORE)) {
-            LockChecker.judgePlaces(name, PLACES, ofName, found -> violations.accept("" + found));
-          } else {
-            LockChecker.judge(name, ofName, found -> violations.accept("" + found));
-            var tokens = List.copyOf(writes.getOrDefault(name, Map.of()).values());
-            if (!tokens.equals(tokens.stream().sorted().toList())) {
-              violations.accept("the resource of %s got the tokens %s".formatted(name, tokens));
-            }
-          }
-        });
+    turns.forEach((name, ofName) -> {
+      if (name.equals(SEMAPHORE)) {
+        LockChecker.judgePlaces(name, PLACES, ofName, found -> violations.accept("" + found));
+      } else {
+        LockChecker.judge(name, ofName, found -> violations.accept("" + found));
+        var tokens = List.copyOf(writes.getOrDefault(name, Map.of()).values());
+        if (!tokens.equals(tokens.stream().sorted().toList())) {
+          violations.accept("the resource of %s got the tokens %s".formatted(name, tokens));
+        }
+      }
+    });
   }
 }

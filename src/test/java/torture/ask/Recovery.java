@@ -50,11 +50,10 @@ final class Recovery {
   }
 
   void retry(Calls calls) throws InterruptedException {
-    await(
-        () -> {
-          calls.run();
-          return Optional.empty();
-        });
+    await(() -> {
+      calls.run();
+      return Optional.empty();
+    });
   }
 
   private static Optional<String> obstacle(Condition condition) throws InterruptedException {

@@ -19,13 +19,12 @@ final class ServedTime {
   ServedTime(LongStream writes) {
     writes
         .sorted()
-        .forEach(
-            end -> {
-              var last = served.lastEntry();
-              long period = last == null ? Long.MAX_VALUE : end - last.getKey();
-              long before = last == null ? 0 : last.getValue();
-              served.put(end, before + (period <= LONGEST_PERIOD ? period : 0));
-            });
+        .forEach(end -> {
+          var last = served.lastEntry();
+          long period = last == null ? Long.MAX_VALUE : end - last.getKey();
+          long before = last == null ? 0 : last.getValue();
+          served.put(end, before + (period <= LONGEST_PERIOD ? period : 0));
+        });
   }
 
   /// The served time within a period.

@@ -112,12 +112,11 @@ final class ServiceHistory {
 
   /// @param store the entries below `data/` at a revision, if that is known
   synchronized void check(LongFunction<Optional<Map<String, String>>> store) {
-    turns.forEach(
-        (name, all) ->
-            LockChecker.judge(
-                name,
-                all.values().stream().map(this::whileCertain).toList(),
-                violation -> violations.accept(violation.toString())));
+    turns.forEach((name, all) ->
+        LockChecker.judge(
+            name,
+            all.values().stream().map(this::whileCertain).toList(),
+            violation -> violations.accept(violation.toString())));
     var inOrder = new ArrayList<>(views);
     inOrder.sort(Comparator.comparingLong(View::revision));
     for (var view : inOrder) {

@@ -117,10 +117,8 @@ final class WatchChecker {
         report(NEVER_WRONG, "listed %s at %d, which was not there".formatted(text(pair), revision));
       }
     }
-    differing.forEach(
-        pair ->
-            report(
-                NEVER_WRONG, "listed the keys at %d without %s".formatted(revision, text(pair))));
+    differing.forEach(pair ->
+        report(NEVER_WRONG, "listed the keys at %d without %s".formatted(revision, text(pair))));
     listed.clear();
     changes = watcher(revision);
   }
@@ -131,14 +129,13 @@ final class WatchChecker {
         .events()
         .filter(event -> event.getKv().getKey().startsWith(prefix))
         .takeWhile(event -> event.getKv().getModRevision() <= revision)
-        .forEach(
-            event -> {
-              if (event.getType() == Event.EventType.PUT) {
-                pairs.put(event.getKv().getKey(), event.getKv());
-              } else {
-                pairs.remove(event.getKv().getKey());
-              }
-            });
+        .forEach(event -> {
+          if (event.getType() == Event.EventType.PUT) {
+            pairs.put(event.getKv().getKey(), event.getKv());
+          } else {
+            pairs.remove(event.getKv().getKey());
+          }
+        });
     return pairs;
   }
 

@@ -50,9 +50,8 @@ final class Workers {
     return workers.stream()
         .filter(worker -> worker.thread.isAlive())
         .findFirst()
-        .map(
-            worker ->
-                "%s makes no progress; its last failure: %s".formatted(worker, worker.failure));
+        .map(worker ->
+            "%s makes no progress; its last failure: %s".formatted(worker, worker.failure));
   }
 
   private final class Worker {

@@ -116,14 +116,13 @@ final class Contest {
     var loops = new ArrayList<Callable<Long>>();
     for (int i = 0; i < threads; i++) {
       int worker = i;
-      loops.add(
-          () -> {
-            long steps = 0;
-            for (; goesOn.getAsBoolean(); steps++) {
-              step.run(worker);
-            }
-            return steps;
-          });
+      loops.add(() -> {
+        long steps = 0;
+        for (; goesOn.getAsBoolean(); steps++) {
+          step.run(worker);
+        }
+        return steps;
+      });
     }
     long steps = 0;
     for (Future<Long> loop : workers.invokeAll(loops)) {

@@ -83,11 +83,10 @@ final class Service {
   }
 
   public static void main(String[] arguments) throws Exception {
-    Thread.setDefaultUncaughtExceptionHandler(
-        (thread, failure) -> {
-          failure.printStackTrace();
-          say("wrong", thread.getName(), "has thrown", failure);
-        });
+    Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> {
+      failure.printStackTrace();
+      say("wrong", thread.getName(), "has thrown", failure);
+    });
     var before = Thread.getAllStackTraces().keySet();
     var endpoints = List.of(arguments).subList(1, arguments.length);
     var service = new Service(threads(arguments[0]), endpoints);
@@ -132,27 +131,25 @@ final class Service {
 
   private Thread start(Work work) {
     var thread =
-        factory.newThread(
-            () -> {
-              try {
-                work.run();
-              } catch (InterruptedException unexpected) {
-                throw new IllegalStateException(unexpected);
-              }
-            });
+        factory.newThread(() -> {
+          try {
+            work.run();
+          } catch (InterruptedException unexpected) {
+            throw new IllegalStateException(unexpected);
+          }
+        });
     thread.start();
     return thread;
   }
 
   private Thread repeat(int intervalMillis, Work work) {
     var thread =
-        start(
-            () -> {
-              while (!isStopped) {
-                work.run();
-                pace(ThreadLocalRandom.current().nextInt(2 * intervalMillis));
-              }
-            });
+        start(() -> {
+          while (!isStopped) {
+            work.run();
+            pace(ThreadLocalRandom.current().nextInt(2 * intervalMillis));
+          }
+        });
     threads.add(thread);
     return thread;
   }
@@ -197,11 +194,10 @@ final class Service {
       return;
     }
     boolean wasHeld =
-        workAndUnlock(
-            turn -> {
-              pace(5);
-              turn.write();
-            });
+        workAndUnlock(turn -> {
+          pace(5);
+          turn.write();
+        });
     say(wasHeld ? way : "lost-in-turn");
   }
 
@@ -241,12 +237,11 @@ final class Service {
     var token = new CompletableFuture<Long>();
     while (!token.isDone()) {
       lock.lock();
-      workAndUnlock(
-          turn -> {
-            token.complete(turn.fence.token());
-            say("holding", token.join());
-            turn.writeUntil(lock.lost().toCompletableFuture());
-          });
+      workAndUnlock(turn -> {
+        token.complete(turn.fence.token());
+        say("holding", token.join());
+        turn.writeUntil(lock.lost().toCompletableFuture());
+      });
     }
     say("lost", token.join());
   }

@@ -27,10 +27,9 @@ final class Preconditions {
   static void requireTools(String path) {
     var missing =
         TOOLS.stream()
-            .filter(
-                tool ->
-                    Stream.of(path.split(File.pathSeparator))
-                        .noneMatch(place -> Files.isExecutable(Path.of(place, tool.name()))))
+            .filter(tool ->
+                Stream.of(path.split(File.pathSeparator))
+                    .noneMatch(place -> Files.isExecutable(Path.of(place, tool.name()))))
             .map(tool -> "%s (%s)".formatted(tool.name(), tool.source()))
             .toList();
     if (!missing.isEmpty()) {

@@ -75,10 +75,9 @@ final class Inputs {
     }
     var named = references.from(paths.stream().filter(path -> mayRun(stage, path)).toList());
     return paths.stream()
-        .filter(
-            path ->
-                named.contains(path)
-                    || ruleOf(path).map(rule -> rule.checkers.contains(stage)).orElse(true))
+        .filter(path ->
+            named.contains(path)
+                || ruleOf(path).map(rule -> rule.checkers.contains(stage)).orElse(true))
         .toList();
   }
 

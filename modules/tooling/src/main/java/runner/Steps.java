@@ -158,10 +158,9 @@ record Steps(Options options, Set<Stage> due) {
       // It takes only the CPU time that the tests in real time leave.
       words.addAll(split("nice -n 19"));
     }
-    options.locale.ifPresent(
-        name ->
-            words.addAll(
-                List.of("env", "LOCPATH=" + TARGET + "/locales", "LC_ALL=" + name, "LANGUAGE=")));
+    options.locale.ifPresent(name ->
+        words.addAll(
+            List.of("env", "LOCPATH=" + TARGET + "/locales", "LC_ALL=" + name, "LANGUAGE=")));
     words.addAll(mavenWords("test -Dbuilt -Dfast -Dsurefire.failIfNoSpecifiedTests=false"));
     words.addAll(List.of("-Dgroups=" + tags, "-DexcludedGroups=" + (withLong ? "none" : "long")));
     // The longest classes begin early, so that no core is idle at the end.

@@ -220,7 +220,7 @@ final class TestRun {
       if (stage.tier == Stage.Tier.NONE) {
         skips.put(stage, results.stream().filter(one -> one.kind() == Kind.SKIPPED).toList());
       }
-      return results;
+      return List.copyOf(results);
     } catch (IOException | InterruptedException | RuntimeException failure) {
       return List.of(new Result(Kind.FAILED, name, failure.toString()));
     }

@@ -45,11 +45,10 @@ final class InputsTest {
   private String readersOf(String path) {
     files.putIfAbsent(path, "");
     var snapshot = new Snapshot(new TreeMap<>());
-    files.forEach(
-        (name, text) ->
-            snapshot
-                .files()
-                .put(name, new Snapshot.File(Snapshot.Type.PLAIN, text, FileTime.fromMillis(0))));
+    files.forEach((name, text) ->
+        snapshot
+            .files()
+            .put(name, new Snapshot.File(Snapshot.Type.PLAIN, text, FileTime.fromMillis(0))));
     var inputs = new Inputs(snapshot);
     return STAGES.stream().filter(stage -> inputs.of(stage).contains(path)).toList().toString();
   }

@@ -118,15 +118,14 @@ public final class Dashboard {
   public static Endpoint whileWaiting(
       Supplier<Supervisor.Explained> reason, Supplier<String> text) {
     var status = HttpResponseStatus.SERVICE_UNAVAILABLE;
-    return Endpoint.now(
-        request ->
-            switch (request.path()) {
-              case "/" -> root(request);
-              case PAGE -> Files.ALL.page(request);
-              case String path when path.startsWith(API) -> Answers.waiting(reason.get());
-              case String path when path.startsWith(FILES) -> file(request);
-              default -> Response.failure(status, text.get());
-            });
+    return Endpoint.now(request ->
+        switch (request.path()) {
+          case "/" -> root(request);
+          case PAGE -> Files.ALL.page(request);
+          case String path when path.startsWith(API) -> Answers.waiting(reason.get());
+          case String path when path.startsWith(FILES) -> file(request);
+          default -> Response.failure(status, text.get());
+        });
   }
 
   /// Leads browsers to the page. Other programs get what etcd answers.

@@ -58,18 +58,17 @@ record Findings(MemberContext member, Supplier<List<Member>> members, Reports re
       Map<Member, CompletableFuture<Answer>> asked, boolean production) {
     var answers = new ArrayList<Answer>();
     var silent = new HashMap<String, Silence>();
-    asked.forEach(
-        (one, answer) -> {
-          if (answer.isCompletedExceptionally()) {
-            var id = Long.toHexString(one.getID());
-            var reason = "no report from " + String.join(", ", one.getPeerURLsList());
-            silent.put(
-                one.getName().isEmpty() ? id : one.getName(),
-                new Silence(id, Silence.Kind.NO_RESPONSE, reason));
-          } else {
-            answers.add(answer.join());
-          }
-        });
+    asked.forEach((one, answer) -> {
+      if (answer.isCompletedExceptionally()) {
+        var id = Long.toHexString(one.getID());
+        var reason = "no report from " + String.join(", ", one.getPeerURLsList());
+        silent.put(
+            one.getName().isEmpty() ? id : one.getName(),
+            new Silence(id, Silence.Kind.NO_RESPONSE, reason));
+      } else {
+        answers.add(answer.join());
+      }
+    });
     return ClusterDiagnosis.result(answers, silent, production);
   }
 }

@@ -48,17 +48,15 @@ final class LeaseList {
         all.getLeasesList().stream()
             .limit(asked)
             .map(lease -> LeaseTimeToLiveRequest.newBuilder().setID(lease.getID()).setKeys(true))
-            .map(
-                ttl ->
-                    services.call(LeaseGrpc.getLeaseTimeToLiveMethod(), ttl.build(), caller, false))
+            .map(ttl ->
+                services.call(LeaseGrpc.getLeaseTimeToLiveMethod(), ttl.build(), caller, false))
             .toList();
     return CompletableFuture.allOf(times.toArray(CompletableFuture[]::new))
-        .thenApply(
-            _ ->
-                json(
-                    times.stream().map(CompletableFuture::join).toList(),
-                    all.getLeasesCount(),
-                    member.isLeader() || all.getLeasesCount() <= asked));
+        .thenApply(_ ->
+            json(
+                times.stream().map(CompletableFuture::join).toList(),
+                all.getLeasesCount(),
+                member.isLeader() || all.getLeasesCount() <= asked));
   }
 
   private static JsonObject json(List<LeaseTimeToLiveResponse> some, int all, boolean exact) {

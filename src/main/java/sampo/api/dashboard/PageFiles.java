@@ -21,6 +21,7 @@ import sampo.api.http.Response;
 ///
 /// The page itself is checked for a change at each visit. The path of every other file has a digest
 /// of all of them, so browsers keep these files until the program changes.
+@SuppressWarnings("UndefinedEquals") // Netty names headers by constants that are no strings.
 final class PageFiles {
 
   private static final String OWN = "/sampo/dashboard/";
@@ -56,7 +57,7 @@ final class PageFiles {
           "hooks.js", "preact/10.26.4/hooks/dist/hooks.umd.js",
           "uplot.js", "uplot/1.6.30/dist/uPlot.iife.min.js",
           "uplot.css", "uplot/1.6.30/dist/uPlot.min.css",
-          "diff.js", "diff/5.1.0/dist/diff.min.js");
+          "diff.js", "diff/8.0.4/dist/diff.min.js");
 
   private static final List<String> OWN_FILES =
       List.of(
@@ -119,11 +120,10 @@ final class PageFiles {
   private static String digest(Map<String, byte[]> files, String page) {
     try {
       var all = MessageDigest.getInstance("SHA-256");
-      files.forEach(
-          (name, content) -> {
-            all.update(name.getBytes(StandardCharsets.UTF_8));
-            all.update(content);
-          });
+      files.forEach((name, content) -> {
+        all.update(name.getBytes(StandardCharsets.UTF_8));
+        all.update(content);
+      });
       all.update(page.getBytes(StandardCharsets.UTF_8));
       return HexFormat.of().formatHex(all.digest()).substring(0, DIGEST_CHARACTERS);
     } catch (NoSuchAlgorithmException impossible) {

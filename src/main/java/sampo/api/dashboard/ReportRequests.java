@@ -40,26 +40,24 @@ public record ReportRequests(
     return CompletableFuture.supplyAsync(
             () -> find(request.getName(), request.getMember(), caller), member.bulkReadsOf(caller))
         .thenCompose(Function.identity())
-        .thenApply(
-            found ->
-                ReportResponse.newBuilder()
-                    .setOutcome(found.outcome)
-                    .setJson(found.json.toString())
-                    .build());
+        .thenApply(found ->
+            ReportResponse.newBuilder()
+                .setOutcome(found.outcome)
+                .setJson(found.json.toString())
+                .build());
   }
 
   /// Serves a request of the page, on a thread for bulk reads.
   CompletableFuture<JsonElement> get(String name, Request request, Caller caller) {
     var whose = request.first("member");
     return find(name, whose.isEmpty() ? 0 : Long.parseUnsignedLong(whose, 16), caller)
-        .thenApply(
-            found ->
-                switch (found.outcome) {
-                  case FOUND -> found.json;
-                  case NO_SUCH_REPORT -> throw notFound("There is no report " + name + ".");
-                  case NO_SUCH_MEMBER -> throw notFound("There is no member " + whose + ".");
-                  case NO_RESPONSE, UNRECOGNIZED -> throw EtcdError.TIMEOUT.exception();
-                });
+        .thenApply(found ->
+            switch (found.outcome) {
+              case FOUND -> found.json;
+              case NO_SUCH_REPORT -> throw notFound("There is no report " + name + ".");
+              case NO_SUCH_MEMBER -> throw notFound("There is no member " + whose + ".");
+              case NO_RESPONSE, UNRECOGNIZED -> throw EtcdError.TIMEOUT.exception();
+            });
   }
 
   private static Refusal notFound(String message) {
@@ -79,13 +77,12 @@ public record ReportRequests(
         permissions.read(
             caller, report.readers()::check, () -> permissions.of(caller).allowingStale().isRoot());
     var content = id == 0 || id == member.memberId() ? now(report.content().get()) : of(id, name);
-    return content.thenApply(
-        found -> {
-          if (!isRoot && found.outcome == Outcome.FOUND) {
-            report.redaction().accept(found.json);
-          }
-          return found;
-        });
+    return content.thenApply(found -> {
+      if (!isRoot && found.outcome == Outcome.FOUND) {
+        report.redaction().accept(found.json);
+      }
+      return found;
+    });
   }
 
   private static CompletableFuture<Result> now(JsonElement json) {
@@ -98,15 +95,14 @@ public record ReportRequests(
     }
     return reports
         .of(id, name)
-        .handle(
-            (json, failure) -> {
-              if (failure != null) {
-                return Result.missing(Outcome.NO_RESPONSE);
-              }
-              return json.isEmpty()
-                  ? Result.missing(Outcome.NO_SUCH_REPORT)
-                  : new Result(Outcome.FOUND, JsonParser.parseString(json.toStringUtf8()));
-            });
+        .handle((json, failure) -> {
+          if (failure != null) {
+            return Result.missing(Outcome.NO_RESPONSE);
+          }
+          return json.isEmpty()
+              ? Result.missing(Outcome.NO_SUCH_REPORT)
+              : new Result(Outcome.FOUND, JsonParser.parseString(json.toStringUtf8()));
+        });
   }
 
   private JsonArray list() {

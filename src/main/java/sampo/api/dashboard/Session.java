@@ -48,13 +48,12 @@ final class Session {
             .build();
     return services
         .call(AuthGrpc.getAuthenticateMethod(), login, caller, false)
-        .thenApply(
-            done -> {
-              var json = new JsonObject();
-              json.addProperty("token", done.getToken());
-              json.addProperty("stale", StaleTokens.isStale(done.getToken()));
-              return json;
-            });
+        .thenApply(done -> {
+          var json = new JsonObject();
+          json.addProperty("token", done.getToken());
+          json.addProperty("stale", StaleTokens.isStale(done.getToken()));
+          return json;
+        });
   }
 
   CompletionStage<JsonObject> describe(Caller caller) {
@@ -90,25 +89,21 @@ final class Session {
     var request = AuthUserGetRequest.newBuilder().setName(name).build();
     return services
         .call(AuthGrpc.getUserGetMethod(), request, caller, false)
-        .thenCompose(
-            user -> {
-              var roles =
-                  user.getRolesList().stream()
-                      .map(role -> AuthRoleGetRequest.newBuilder().setRole(role).build())
-                      .map(role -> services.call(AuthGrpc.getRoleGetMethod(), role, caller, false))
-                      .toList();
-              return CompletableFuture.allOf(roles.toArray(CompletableFuture[]::new))
-                  .thenApply(
-                      _ -> {
-                        var granted =
-                            roles.stream()
-                                .flatMap(role -> role.join().getPermList().stream())
-                                .toList();
-                        json.add("ranges", ranges(granted, Permission.Type.READ));
-                        json.add("writable", ranges(granted, Permission.Type.WRITE));
-                        return json;
-                      });
-            });
+        .thenCompose(user -> {
+          var roles =
+              user.getRolesList().stream()
+                  .map(role -> AuthRoleGetRequest.newBuilder().setRole(role).build())
+                  .map(role -> services.call(AuthGrpc.getRoleGetMethod(), role, caller, false))
+                  .toList();
+          return CompletableFuture.allOf(roles.toArray(CompletableFuture[]::new))
+              .thenApply(_ -> {
+                var granted =
+                    roles.stream().flatMap(role -> role.join().getPermList().stream()).toList();
+                json.add("ranges", ranges(granted, Permission.Type.READ));
+                json.add("writable", ranges(granted, Permission.Type.WRITE));
+                return json;
+              });
+        });
   }
 
   private static JsonArray ranges(List<Permission> granted, Permission.Type type) {

@@ -103,18 +103,17 @@ final class UndoRequests {
             ? Moment.parse(KeyValues.text(body, "to"), ZonedDateTime.now(zone(body)))
             : new Moment.Revision(only.before());
     return run(caller, keyspace -> find(keyspace, KeyRange.of(keys.from, keys.end), moment, only))
-        .thenCompose(
-            found ->
-                store.read(
-                    keys.from,
-                    keys.end,
-                    caller,
-                    (view, json) -> {
-                      json.addProperty("current", found.current);
-                      json.addProperty("warning", found.warning);
-                      var _ = store.facts(caller).add(view, found.past, json);
-                      return 1;
-                    }));
+        .thenCompose(found ->
+            store.read(
+                keys.from,
+                keys.end,
+                caller,
+                (view, json) -> {
+                  json.addProperty("current", found.current);
+                  json.addProperty("warning", found.warning);
+                  var _ = store.facts(caller).add(view, found.past, json);
+                  return 1;
+                }));
   }
 
   private static ZoneId zone(JsonObject body) {

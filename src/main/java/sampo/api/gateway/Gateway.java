@@ -155,11 +155,10 @@ public final class Gateway implements Endpoint, StreamEndpoint, Senders {
       Rpc<Q, R> rpc, Request request, UnaryResponse<R> response) {
     try {
       CompletableFuture.runAsync(() -> begin(rpc, request, response), readers)
-          .exceptionally(
-              broken -> {
-                response.onError(broken);
-                return null;
-              });
+          .exceptionally(broken -> {
+            response.onError(broken);
+            return null;
+          });
     } catch (RejectedExecutionException stopping) {
       response.onError(Status.UNAVAILABLE.withDescription("the member stops").asException());
     }

@@ -121,14 +121,13 @@ final class Json {
     private static String unescape(String text) {
       return ESCAPE
           .matcher(text)
-          .replaceAll(
-              escape -> {
-                var code = escape.group(1);
-                return Matcher.quoteReplacement(
-                    code == null
-                        ? escape.group()
-                        : Character.toString(Integer.parseInt(code, HEXADECIMAL)));
-              });
+          .replaceAll(escape -> {
+            var code = escape.group(1);
+            return Matcher.quoteReplacement(
+                code == null
+                    ? escape.group()
+                    : Character.toString(Integer.parseInt(code, HEXADECIMAL)));
+          });
     }
 
     @Override

@@ -34,12 +34,11 @@ final class UnaryResponse<R extends Message>
 
   UnaryResponse() {
     var _ =
-        response.whenComplete(
-            (ready, _) -> {
-              if (ready == null || ready.chunked() == null) {
-                completed.complete(null);
-              }
-            });
+        response.whenComplete((ready, _) -> {
+          if (ready == null || ready.chunked() == null) {
+            completed.complete(null);
+          }
+        });
   }
 
   /// The future response. Cancelling it cancels the call.
@@ -49,12 +48,11 @@ final class UnaryResponse<R extends Message>
 
   /// Cancels a call if the response is cancelled, now or later.
   void cancelWith(ClientCall<?, R> call) {
-    response.whenComplete(
-        (_, _) -> {
-          if (response.isCancelled()) {
-            call.cancel("the client has gone", null);
-          }
-        });
+    response.whenComplete((_, _) -> {
+      if (response.isCancelled()) {
+        call.cancel("the client has gone", null);
+      }
+    });
   }
 
   @Override

@@ -33,11 +33,10 @@ final class Health implements Endpoint {
     }
     return health
         .read(serializable)
-        .handle(
-            (_, failure) ->
-                failure == null
-                    ? healthy()
-                    : unhealthy("RANGE ERROR:" + Failures.cause(failure).getMessage()));
+        .handle((_, failure) ->
+            failure == null
+                ? healthy()
+                : unhealthy("RANGE ERROR:" + Failures.cause(failure).getMessage()));
   }
 
   private Response healthy() {

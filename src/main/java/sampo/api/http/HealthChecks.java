@@ -103,11 +103,10 @@ final class HealthChecks {
     }
     return check
         .get()
-        .thenApply(
-            failure -> {
-              metrics.check(type, name, failure == null);
-              return new Outcome(name, failure);
-            });
+        .thenApply(failure -> {
+          metrics.check(type, name, failure == null);
+          return new Outcome(name, failure);
+        });
   }
 
   private static Response answer(List<Outcome> outcomes, boolean verbose) {

@@ -136,11 +136,10 @@ final class HttpMemory extends ChannelDuplexHandler {
     var wait = waits.begin(bytes, false);
     context
         .write(message, promise.unvoid())
-        .addListener(
-            _ -> {
-              wait.end();
-              memory.calls().giveBack(bytes);
-            });
+        .addListener(_ -> {
+          wait.end();
+          memory.calls().giveBack(bytes);
+        });
   }
 
   @Override

@@ -123,14 +123,13 @@ public final class HttpPorts implements AutoCloseable {
       var ssl = new SslHandler(engine, tls.handshakes());
       channel.pipeline().addLast(ssl);
       ssl.handshakeFuture()
-          .addListener(
-              ended -> {
-                if (ended.isSuccess()) {
-                  limit.handshakeSucceeded(channel, tls, engine.getSession());
-                } else {
-                  limit.handshakeFailed(channel.remoteAddress(), ended.cause());
-                }
-              });
+          .addListener(ended -> {
+            if (ended.isSuccess()) {
+              limit.handshakeSucceeded(channel, tls, engine.getSession());
+            } else {
+              limit.handshakeFailed(channel.remoteAddress(), ended.cause());
+            }
+          });
     }
     if (expectsGrpc) {
       channel.pipeline().addLast(new NoHttp2());

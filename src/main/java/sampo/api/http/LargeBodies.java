@@ -191,14 +191,13 @@ final class LargeBodies extends ChannelDuplexHandler {
     if (message instanceof LastHttpContent) {
       context
           .write(message, promise.unvoid())
-          .addListener(
-              _ -> {
-                unanswered--;
-                var next = body;
-                if (next != null && next.isStopped && next.claimAtTurn()) {
-                  context.executor().execute(next::resume);
-                }
-              });
+          .addListener(_ -> {
+            unanswered--;
+            var next = body;
+            if (next != null && next.isStopped && next.claimAtTurn()) {
+              context.executor().execute(next::resume);
+            }
+          });
     } else {
       context.write(message, promise);
     }

@@ -21,6 +21,7 @@ import sampo.service.request.Pump;
 /// @param body a buffer in the heap, which needs no release
 /// @param headers headers besides content type and length
 /// @param chunked the body instead, if it is too large to be in memory; otherwise null
+@SuppressWarnings("UndefinedEquals") // Netty names headers by constants that are no strings.
 public record Response(
     HttpResponseStatus status,
     String contentType,

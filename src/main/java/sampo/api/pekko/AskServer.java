@@ -140,11 +140,10 @@ public final class AskServer extends AbstractMatchingBehavior<AskProtocol.Ask> {
       var _ =
           serve(ask.kind(), ask.request(), caller)
               .thenAccept(response -> respond(ask, open, response))
-              .exceptionally(
-                  failure -> {
-                    fail(ask, open, Failures.cause(failure));
-                    return null;
-                  });
+              .exceptionally(failure -> {
+                fail(ask, open, Failures.cause(failure));
+                return null;
+              });
     } catch (InvalidProtocolBufferException malformed) {
       ask.replyTo()
           .tell(
@@ -247,11 +246,10 @@ public final class AskServer extends AbstractMatchingBehavior<AskProtocol.Ask> {
             services
                 .watches()
                 .next(poll.create(), poll.maxWait(), inTurn)
-                .thenApply(
-                    found ->
-                        caller.completion() instanceof OpenAsk
-                            ? poll.partInChunks(found)
-                            : poll.part(found, maxAnswerBytes));
+                .thenApply(found ->
+                    caller.completion() instanceof OpenAsk
+                        ? poll.partInChunks(found)
+                        : poll.part(found, maxAnswerBytes));
     var request = WatchRequest.newBuilder().setCreateRequest(poll.create()).build();
     return services.interceptor().call(WatchGrpc.getWatchMethod(), request, caller, false, next);
   }

@@ -115,12 +115,11 @@ public final class Archive {
     long end = saved.stream().mapToLong(TimelineFiles::lastMillis).max().orElse(Long.MAX_VALUE);
     Predicate<Segment> hasWrites = each -> each.from().revision() < each.to().revision();
     return timelines.stream()
-        .filter(
-            each ->
-                saved.contains(each)
-                    || (each.lastMillis() > end
-                        && each.members().stream()
-                            .anyMatch(member -> member.segments().stream().anyMatch(hasWrites))))
+        .filter(each ->
+            saved.contains(each)
+                || (each.lastMillis() > end
+                    && each.members().stream()
+                        .anyMatch(member -> member.segments().stream().anyMatch(hasWrites))))
         .toList();
   }
 
@@ -368,10 +367,9 @@ public final class Archive {
     return latest.chains().stream()
         .filter(each -> each.start().revision() < revision && revision <= each.end().revision())
         .max(Comparator.comparingLong(each -> each.end().revision()))
-        .orElseThrow(
-            () ->
-                HistoryException.tooOld(
-                    "the archive in %s lacks the changes of revision %d%s"
-                        .formatted(destination, revision, latest.spans())));
+        .orElseThrow(() ->
+            HistoryException.tooOld(
+                "the archive in %s lacks the changes of revision %d%s"
+                    .formatted(destination, revision, latest.spans())));
   }
 }

@@ -20,10 +20,9 @@ public record ForkMark(long epoch, long after) {
   static Optional<ForkMark> parse(String name) {
     return Optional.of(NAME.matcher(name))
         .filter(Matcher::matches)
-        .map(
-            found ->
-                new ForkMark(
-                    Long.parseUnsignedLong(found.group(1), 16), Long.parseLong(found.group(2))));
+        .map(found ->
+            new ForkMark(
+                Long.parseUnsignedLong(found.group(1), 16), Long.parseLong(found.group(2))));
   }
 
   boolean covers(MemberFiles.Stamped file) {

@@ -87,14 +87,13 @@ public record GivenUpMark(long keeper, long clusterId, long timeline, long index
     return destination.list(DIRECTORY).stream()
         .map(file -> NAME.matcher(file.name()))
         .filter(Matcher::matches)
-        .map(
-            name ->
-                new GivenUpMark(
-                    Long.parseUnsignedLong(name.group(1), 16),
-                    Long.parseUnsignedLong(name.group(2), 16),
-                    Long.parseUnsignedLong(name.group(3), 16),
-                    Long.parseLong(name.group(4)),
-                    Long.parseLong(name.group(5))))
+        .map(name ->
+            new GivenUpMark(
+                Long.parseUnsignedLong(name.group(1), 16),
+                Long.parseUnsignedLong(name.group(2), 16),
+                Long.parseUnsignedLong(name.group(3), 16),
+                Long.parseLong(name.group(4)),
+                Long.parseLong(name.group(5))))
         .toList();
   }
 

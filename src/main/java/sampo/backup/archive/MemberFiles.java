@@ -209,13 +209,12 @@ public final class MemberFiles {
         .filter(file -> marks.stream().noneMatch(mark -> mark.covers(file)))
         .map(file -> file.stamp.epoch())
         .distinct()
-        .map(
-            epoch ->
-                new ForkMark(
-                    epoch,
-                    whole.indexOf(epoch) < 0
-                        ? 0
-                        : whole.epochs().get(whole.indexOf(epoch)).lastIndex()))
+        .map(epoch ->
+            new ForkMark(
+                epoch,
+                whole.indexOf(epoch) < 0
+                    ? 0
+                    : whole.epochs().get(whole.indexOf(epoch)).lastIndex()))
         .toList();
   }
 
@@ -276,25 +275,23 @@ public final class MemberFiles {
   List<Stamped> stamped() {
     return Stream.concat(
             labels.stream()
-                .map(
-                    l ->
-                        new Stamped(
-                            path(l),
-                            l.stamp(),
-                            l.position().index(),
-                            l.position().revision(),
-                            l.millis(),
-                            l.hash())),
+                .map(l ->
+                    new Stamped(
+                        path(l),
+                        l.stamp(),
+                        l.position().index(),
+                        l.position().revision(),
+                        l.millis(),
+                        l.hash())),
             segments.stream()
-                .map(
-                    s ->
-                        new Stamped(
-                            owner.directory() + s.name(),
-                            s.stamp(),
-                            s.to().index(),
-                            s.to().revision(),
-                            s.until(),
-                            s.hash())))
+                .map(s ->
+                    new Stamped(
+                        owner.directory() + s.name(),
+                        s.stamp(),
+                        s.to().index(),
+                        s.to().revision(),
+                        s.until(),
+                        s.hash())))
         .filter(file -> file.stamp.exists())
         .toList();
   }
@@ -381,9 +378,8 @@ public final class MemberFiles {
         .distinct()
         .map(timeline -> in((stamp, _) -> stamp.timeline() == timeline))
         .filter(files -> files.lastMillis() <= millis && !files.backups.isEmpty())
-        .flatMap(
-            files ->
-                files.stamped().stream().max(Comparator.comparingLong(Stamped::index)).stream())
+        .flatMap(files ->
+            files.stamped().stream().max(Comparator.comparingLong(Stamped::index)).stream())
         .mapToLong(last -> last.stamp.keys())
         .max()
         .orElse(0);

@@ -150,14 +150,13 @@ public final class PastState implements PastKeys {
   /// Adds the leases that keys have and the table lacks, without which these keys would never
   /// expire.
   void addMissingLeases() throws IOException {
-    visitRevisions(
-        (_, value) -> {
-          long id = SegmentReader.parse(value).getLease();
-          if (id != 0 && !rows.contains(tableRow(LeaseTable.TABLE, RowKey.ofId(id)))) {
-            var lease = new Lease(id, 0, UNKNOWN_TTL_SECONDS, 0);
-            set(LeaseTable.TABLE, lease.rowKey(), lease.row());
-          }
-        });
+    visitRevisions((_, value) -> {
+      long id = SegmentReader.parse(value).getLease();
+      if (id != 0 && !rows.contains(tableRow(LeaseTable.TABLE, RowKey.ofId(id)))) {
+        var lease = new Lease(id, 0, UNKNOWN_TTL_SECONDS, 0);
+        set(LeaseTable.TABLE, lease.rowKey(), lease.row());
+      }
+    });
   }
 
   void writtenAt(Instant time) {
@@ -206,11 +205,10 @@ public final class PastState implements PastKeys {
           sums[1] += key.length + (long) value.length;
         };
     var index = new IndexEstimate();
-    visitRevisions(
-        (key, value) -> {
-          count.visit(key, value);
-          index.add(SegmentReader.parse(value).getKey().toByteArray());
-        });
+    visitRevisions((key, value) -> {
+      count.visit(key, value);
+      index.add(SegmentReader.parse(value).getKey().toByteArray());
+    });
     rows.visit(tables(), count);
     long compacted = floor == Long.MAX_VALUE ? revision : compactRevision;
     return new Summary(
@@ -245,7 +243,7 @@ public final class PastState implements PastKeys {
     for (var row : found) {
       page.add(KeyValue.parser().parseFrom(row.value(), skipped, row.value().length - skipped));
     }
-    return page;
+    return List.copyOf(page);
   }
 
   @Override

@@ -76,14 +76,13 @@ final class ScratchRows implements Closeable {
     if (!waiting.isEmpty()) {
       backend.write(
           sink ->
-              waiting.forEach(
-                  (key, value) -> {
-                    if (value == null) {
-                      sink.delete(key.array());
-                    } else {
-                      sink.put(key.array(), value);
-                    }
-                  }),
+              waiting.forEach((key, value) -> {
+                if (value == null) {
+                  sink.delete(key.array());
+                } else {
+                  sink.put(key.array(), value);
+                }
+              }),
           false);
     }
     waiting.clear();

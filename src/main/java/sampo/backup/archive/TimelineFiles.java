@@ -119,12 +119,11 @@ record TimelineFiles(
 
   End end() {
     return members.stream()
-        .flatMap(
-            member ->
-                Stream.concat(
-                    member.backups().stream().map(b -> new End(b.revision(), b.index(), b.stamp())),
-                    member.segments().stream()
-                        .map(s -> new End(s.to().revision(), s.to().index(), s.stamp()))))
+        .flatMap(member ->
+            Stream.concat(
+                member.backups().stream().map(b -> new End(b.revision(), b.index(), b.stamp())),
+                member.segments().stream()
+                    .map(s -> new End(s.to().revision(), s.to().index(), s.stamp()))))
         .max(Comparator.comparingLong(End::revision).thenComparingLong(End::index))
         .orElse(new End(-1, -1, -1));
   }

@@ -183,18 +183,17 @@ final class TimelineSorter {
   /// Gives a fork an id of its own if no epoch shows any more where it has begun.
   private static void distinguish(List<TimelineFiles> timelines) {
     var taken = new HashSet<List<Long>>();
-    timelines.replaceAll(
-        each -> {
-          if (taken.add(List.of(each.clusterId(), each.id())) || each.lineage().recorded() == 0) {
-            return each;
-          }
-          Beginning old = each.beginning();
-          long id = Stamp.hash(Long.toHexString(each.lineage().epochs().getLast().id()));
-          var own =
-              new Beginning(
-                  id, old.millis(), old.revision(), "a fork of timeline %016x".formatted(old.id()));
-          return new TimelineFiles(each.clusterId(), each.lineages(), own, each.members());
-        });
+    timelines.replaceAll(each -> {
+      if (taken.add(List.of(each.clusterId(), each.id())) || each.lineage().recorded() == 0) {
+        return each;
+      }
+      Beginning old = each.beginning();
+      long id = Stamp.hash(Long.toHexString(each.lineage().epochs().getLast().id()));
+      var own =
+          new Beginning(
+              id, old.millis(), old.revision(), "a fork of timeline %016x".formatted(old.id()));
+      return new TimelineFiles(each.clusterId(), each.lineages(), own, each.members());
+    });
   }
 
   private void place(Tip tip) {
@@ -279,12 +278,11 @@ final class TimelineSorter {
       long id = source.map(Lineage.Origin::timeline).orElse(0L);
       byTimeline.computeIfAbsent(id, _ -> new ArrayList<>()).add(backup);
     }
-    byTimeline.forEach(
-        (id, backups) -> {
-          MemberFiles files = line.with(backups::contains, _ -> false, _ -> id == 0);
-          var named = backups.stream().flatMap(b -> Stream.ofNullable(sources.get(b))).toList();
-          join(files, named, timelines);
-        });
+    byTimeline.forEach((id, backups) -> {
+      MemberFiles files = line.with(backups::contains, _ -> false, _ -> id == 0);
+      var named = backups.stream().flatMap(b -> Stream.ofNullable(sources.get(b))).toList();
+      join(files, named, timelines);
+    });
   }
 
   /// @param sources those that the backups of the line name, all of one timeline

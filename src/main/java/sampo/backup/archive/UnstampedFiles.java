@@ -94,13 +94,11 @@ public final class UnstampedFiles {
   /// reverse.
   static boolean fits(MemberFiles line, List<MemberFiles> others) {
     return others.stream()
-        .allMatch(
-            other ->
-                other.owner().clusterId() == line.owner().clusterId()
-                    && (!other.owner().equals(line.owner())
-                        || followsDowngrade(line, other, others))
-                    && !isBehind(facts(line), facts(other))
-                    && !isBehind(facts(other), facts(line)));
+        .allMatch(other ->
+            other.owner().clusterId() == line.owner().clusterId()
+                && (!other.owner().equals(line.owner()) || followsDowngrade(line, other, others))
+                && !isBehind(facts(line), facts(other))
+                && !isBehind(facts(other), facts(line)));
   }
 
   /// Whether a line follows the stamped files of its member. If it has no revisions to compare,
@@ -122,12 +120,9 @@ public final class UnstampedFiles {
                 .filter(backup -> backup.label() != null)
                 .map(b -> new Fact(b.revision(), b.millis(), b.at().toEpochMilli())),
             files.segments().stream()
-                .map(
-                    s ->
-                        new Fact(
-                            s.to().revision(),
-                            s.hasTimes() ? s.latest() : Long.MAX_VALUE,
-                            s.until())))
+                .map(s ->
+                    new Fact(
+                        s.to().revision(), s.hasTimes() ? s.latest() : Long.MAX_VALUE, s.until())))
         .sorted(Comparator.comparingLong(Fact::revision))
         .toList();
   }
@@ -165,12 +160,9 @@ public final class UnstampedFiles {
     if (segments.stream().anyMatch(each -> each.to().revision() > store.view().revision())) {
       return Optional.of(false);
     }
-    return last.flatMap(
-        segment ->
-            Optional.ofNullable(store.times().markOf(segment.to().revision()))
-                .map(
-                    m ->
-                        m.firstMillis() <= segment.latest() && segment.latest() <= m.lastMillis()));
+    return last.flatMap(segment ->
+        Optional.ofNullable(store.times().markOf(segment.to().revision()))
+            .map(m -> m.firstMillis() <= segment.latest() && segment.latest() <= m.lastMillis()));
   }
 
   /// The labels with which a member adopts the unstamped backups of its store.
@@ -207,12 +199,11 @@ public final class UnstampedFiles {
     }
     return contents
         .apply(backup)
-        .map(
-            content -> {
-              Stamp stamp = Stamp.of(lineage, content.status().keys(), 0, 0);
-              var position = new Position(0, content.revision());
-              return new Label(backup.at(), 0, position, backup.millis(), 0, stamp);
-            });
+        .map(content -> {
+          Stamp stamp = Stamp.of(lineage, content.status().keys(), 0, 0);
+          var position = new Position(0, content.revision());
+          return new Label(backup.at(), 0, position, backup.millis(), 0, stamp);
+        });
   }
 
   /// Whether a store can have been at the revision of a backup at its time.

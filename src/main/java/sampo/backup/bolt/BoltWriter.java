@@ -167,11 +167,10 @@ public final class BoltWriter {
       write(new byte[(int) free * PAGE_BYTES]);
     }
     var root = new Node(true);
-    tops.forEach(
-        (name, top) -> {
-          var value = ByteBuffer.allocate(BUCKET_HEADER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
-          root.add(name.getBytes(StandardCharsets.UTF_8), value.putLong(top).array());
-        });
+    tops.forEach((name, top) -> {
+      var value = ByteBuffer.allocate(BUCKET_HEADER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+      root.add(name.getBytes(StandardCharsets.UTF_8), value.putLong(top).array());
+    });
     root.write(Page.BUCKET);
   }
 

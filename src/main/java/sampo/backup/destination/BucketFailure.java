@@ -36,11 +36,10 @@ record BucketFailure(Kind kind, String reason) {
         ? new BucketFailure(
             kind(response), "the store responds with " + described(response, remedy(response)))
         : withoutResponse(failure, "AWS_ENDPOINT_URL", hasProxy)
-            .orElseGet(
-                () ->
-                    new BucketFailure(
-                        failure instanceof SdkException ? Kind.UNAVAILABLE : Kind.MISCONFIGURED,
-                        failure.toString()));
+            .orElseGet(() ->
+                new BucketFailure(
+                    failure instanceof SdkException ? Kind.UNAVAILABLE : Kind.MISCONFIGURED,
+                    failure.toString()));
   }
 
   /// The error code of a response of S3; empty if there is none.
@@ -57,11 +56,10 @@ record BucketFailure(Kind kind, String reason) {
     }
     var cause =
         cause(failure, AwsServiceException.class)
-            .map(
-                response ->
-                    new BucketFailure(
-                        kind(response) == Kind.UNAVAILABLE ? Kind.UNAVAILABLE : Kind.DENIED,
-                        "the response is " + described(response, "")))
+            .map(response ->
+                new BucketFailure(
+                    kind(response) == Kind.UNAVAILABLE ? Kind.UNAVAILABLE : Kind.DENIED,
+                    "the response is " + described(response, "")))
             .or(() -> withoutResponse(failure, "the URL of the login", hasProxy))
             .orElseGet(() -> new BucketFailure(Kind.DENIED, String.valueOf(failure.getMessage())));
     return new BucketFailure(cause.kind, login.getMessage() + ": " + cause.reason + login.remedy());
@@ -117,26 +115,25 @@ record BucketFailure(Kind kind, String reason) {
     boolean isUntrusted = cause(failure, CertificateException.class).isPresent();
     String network = hasProxy ? "the network, HTTPS_PROXY, HTTP_PROXY and NO_PROXY" : "the network";
     return cause(failure, IOException.class)
-        .map(
-            cause ->
-                switch (cause) {
-                  case AccessFailure own ->
-                      new BucketFailure(own.kind(), String.valueOf(own.getMessage()));
-                  case FileSystemException file ->
-                      new BucketFailure(
-                          Kind.DENIED,
-                          "cannot read %s (%s)"
-                              .formatted(file.getFile(), file.getClass().getSimpleName()));
-                  default ->
-                      new BucketFailure(
-                          isUntrusted ? Kind.MISCONFIGURED : Kind.UNAVAILABLE,
-                          "%s (%s): check %s and %s"
-                              .formatted(
-                                  cause.getMessage(),
-                                  cause.getClass().getSimpleName(),
-                                  url,
-                                  cause instanceof SSLException ? "AWS_CA_BUNDLE" : network));
-                });
+        .map(cause ->
+            switch (cause) {
+              case AccessFailure own ->
+                  new BucketFailure(own.kind(), String.valueOf(own.getMessage()));
+              case FileSystemException file ->
+                  new BucketFailure(
+                      Kind.DENIED,
+                      "cannot read %s (%s)"
+                          .formatted(file.getFile(), file.getClass().getSimpleName()));
+              default ->
+                  new BucketFailure(
+                      isUntrusted ? Kind.MISCONFIGURED : Kind.UNAVAILABLE,
+                      "%s (%s): check %s and %s"
+                          .formatted(
+                              cause.getMessage(),
+                              cause.getClass().getSimpleName(),
+                              url,
+                              cause instanceof SSLException ? "AWS_CA_BUNDLE" : network));
+            });
   }
 
   private static <T> Optional<T> cause(Throwable failure, Class<T> type) {

@@ -111,20 +111,19 @@ record BucketSettings(
     SSLSocketFactory tls = bundle.isPresent() ? trusting(Path.of(bundle.get()), trustsJdk) : null;
     var proxies = new Proxies(environment);
     int millis = Math.toIntExact(timeout.toMillis());
-    return UrlConnectionHttpClient.create(
-        url -> {
-          try {
-            var connection = proxies.open(url);
-            connection.setConnectTimeout(millis);
-            connection.setReadTimeout(endsUpload(url) ? 0 : millis);
-            if (tls != null && connection instanceof HttpsURLConnection secure) {
-              secure.setSSLSocketFactory(tls);
-            }
-            return connection;
-          } catch (IOException invalid) {
-            throw new UncheckedIOException(invalid);
-          }
-        });
+    return UrlConnectionHttpClient.create(url -> {
+      try {
+        var connection = proxies.open(url);
+        connection.setConnectTimeout(millis);
+        connection.setReadTimeout(endsUpload(url) ? 0 : millis);
+        if (tls != null && connection instanceof HttpsURLConnection secure) {
+          secure.setSSLSocketFactory(tls);
+        }
+        return connection;
+      } catch (IOException invalid) {
+        throw new UncheckedIOException(invalid);
+      }
+    });
   }
 
   /// Some stores send nothing while they join the chunks of an upload, so only the limit of

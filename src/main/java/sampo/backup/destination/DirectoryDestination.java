@@ -109,7 +109,7 @@ final class DirectoryDestination implements Destination {
         }
       }
     } catch (NoSuchFileException notCreatedYet) {
-      return List.of();
+      return new ArrayList<>();
     } catch (DirectoryIteratorException failure) {
       throw failure.getCause();
     }

@@ -136,12 +136,11 @@ final class Proxies {
     return Stream.of(variable("NO_PROXY").toLowerCase(Locale.ROOT).split("[,\\s]+"))
         .map(entry -> entry.replaceFirst("^\\*?\\.", ""))
         .filter(entry -> !entry.isEmpty())
-        .anyMatch(
-            entry ->
-                entry.equals("*")
-                    || ("." + host).endsWith("." + entry)
-                    || ("." + withPort).endsWith("." + entry)
-                    || isInRange(host, entry));
+        .anyMatch(entry ->
+            entry.equals("*")
+                || ("." + host).endsWith("." + entry)
+                || ("." + withPort).endsWith("." + entry)
+                || isInRange(host, entry));
   }
 
   private static boolean isInRange(String host, String range) {

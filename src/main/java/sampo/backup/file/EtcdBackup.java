@@ -183,14 +183,13 @@ public final class EtcdBackup implements AutoCloseable {
       file.row(Bucket.LINEAGE, lineage);
     }
     return !from.table().isEmpty()
-        && image.visit(
-            (key, value) -> {
-              byte[] row = from.keyFor(key, tableRows++);
-              if (row != null) {
-                file.row(row, from.fromTable(key, value));
-              }
-              return ready.isEmpty();
-            });
+        && image.visit((key, value) -> {
+          byte[] row = from.keyFor(key, tableRows++);
+          if (row != null) {
+            file.row(row, from.fromTable(key, value));
+          }
+          return ready.isEmpty();
+        });
   }
 
   private boolean writeRevision(byte[] key, byte[] value) {

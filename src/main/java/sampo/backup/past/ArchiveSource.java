@@ -125,16 +125,14 @@ public final class ArchiveSource implements Source {
     var all = Timelines.list(destination.get(), true).entries();
     return (time.isPresent() ? own.origins() : own.origins().reversed())
         .stream()
-            .flatMap(
-                origin ->
-                    all.stream()
-                        .map(Timelines.Entry::candidate)
-                        .filter(each -> each.timeline() == origin.timeline()))
-            .filter(
-                each ->
-                    time.isPresent()
-                        ? !each.from().isAfter(time.get())
-                        : each.revision() >= wanted.revision().orElse(Long.MAX_VALUE))
+            .flatMap(origin ->
+                all.stream()
+                    .map(Timelines.Entry::candidate)
+                    .filter(each -> each.timeline() == origin.timeline()))
+            .filter(each ->
+                time.isPresent()
+                    ? !each.from().isAfter(time.get())
+                    : each.revision() >= wanted.revision().orElse(Long.MAX_VALUE))
             .findFirst();
   }
 

@@ -88,16 +88,15 @@ public final class GuardedWrites implements Consumer<Step>, AutoCloseable {
     slots.acquireUninterruptibly();
     Thread.ofVirtual()
         .name("undo")
-        .start(
-            () -> {
-              try {
-                write(steps);
-              } catch (RuntimeException | Error failed) {
-                failure.compareAndSet(null, failed);
-              } finally {
-                slots.release();
-              }
-            });
+        .start(() -> {
+          try {
+            write(steps);
+          } catch (RuntimeException | Error failed) {
+            failure.compareAndSet(null, failed);
+          } finally {
+            slots.release();
+          }
+        });
   }
 
   private void write(List<Step> steps) {

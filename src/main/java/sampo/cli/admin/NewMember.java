@@ -65,12 +65,11 @@ record NewMember(String name, MemberAddRequest request, MemberAddResponse respon
 
   private String initialCluster(Function<Member, String> nameOfOther) {
     return response.getMembersList().stream()
-        .flatMap(
-            member -> {
-              var named =
-                  member.getID() == response.getMember().getID() ? name : nameOfOther.apply(member);
-              return member.getPeerURLsList().stream().map(url -> named + "=" + url);
-            })
+        .flatMap(member -> {
+          var named =
+              member.getID() == response.getMember().getID() ? name : nameOfOther.apply(member);
+          return member.getPeerURLsList().stream().map(url -> named + "=" + url);
+        })
         .collect(Collectors.joining(","));
   }
 }

@@ -219,10 +219,9 @@ public final class ClientOptions {
     return metrics(endpoint, MEMORY).stream()
         .map(line -> Double.valueOf(line.substring(MEMORY.length())).longValue())
         .findFirst()
-        .orElseThrow(
-            () ->
-                new CommandFailed(
-                    CommandFailed.FAILED, metricsAt(endpoint) + " has no " + MEMORY.strip()));
+        .orElseThrow(() ->
+            new CommandFailed(
+                CommandFailed.FAILED, metricsAt(endpoint) + " has no " + MEMORY.strip()));
   }
 
   /// The lines of an endpoint's metrics that begin with a prefix.

@@ -227,9 +227,8 @@ public final class MemberReports implements AutoCloseable {
     var list = MemberListRequest.newBuilder().setLinearizable(false).build();
     try {
       return cluster.read(ClusterGrpc.getMemberListMethod(), list).getMembersList().stream()
-          .map(
-              one ->
-                  new Listed(Long.toHexString(one.getID()), one.getName(), one.getClientURLsList()))
+          .map(one ->
+              new Listed(Long.toHexString(one.getID()), one.getName(), one.getClientURLsList()))
           .toList();
     } catch (StatusRuntimeException rejected) {
 
@@ -267,17 +266,16 @@ public final class MemberReports implements AutoCloseable {
     var endpoints = Stream.concat(options.endpoints().stream(), urls(member).stream()).distinct();
     for (var endpoint : endpoints.toList()) {
       long delay = attempts.isEmpty() ? 0 : HEAD_START_MILLIS;
-      attempts.add(
-          () -> {
-            var _ = failed.await(delay, TimeUnit.MILLISECONDS);
-            try {
-              return read(member, endpoint, reports);
-            } catch (NoReport failure) {
-              failures.put(endpoint, failure);
-              failed.countDown();
-              throw failure;
-            }
-          });
+      attempts.add(() -> {
+        var _ = failed.await(delay, TimeUnit.MILLISECONDS);
+        try {
+          return read(member, endpoint, reports);
+        } catch (NoReport failure) {
+          failures.put(endpoint, failure);
+          failed.countDown();
+          throw failure;
+        }
+      });
     }
     try {
       return new Asked(member, threads.invokeAny(attempts), failures);

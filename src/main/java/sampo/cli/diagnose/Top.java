@@ -74,11 +74,9 @@ public final class Top implements Callable<Integer> {
         var answers = ask(reports);
         answers
             .silent()
-            .forEach(
-                (name, why) ->
-                    System.err.println(
-                        Characters.visible(
-                            "Warning: " + name + " is not included: " + why.reason())));
+            .forEach((name, why) ->
+                System.err.println(
+                    Characters.visible("Warning: " + name + " is not included: " + why.reason())));
         options.print(Answer.ofMembers(json(answers)));
       } else if (options.format() != OutputFormat.simple) {
         throw options.format().unsupported();
@@ -120,14 +118,13 @@ public final class Top implements Callable<Integer> {
   private static String json(MemberReports.Answers answers) {
     List<JsonObject> members =
         answers.members().stream()
-            .map(
-                member -> {
-                  var one = member.report("load").deepCopy();
-                  one.addProperty("endpoint", member.endpoint());
-                  one.addProperty("stale", member.as("health", Health.class).leader() == null);
-                  one.add("now", latest(member.report("history")));
-                  return one;
-                })
+            .map(member -> {
+              var one = member.report("load").deepCopy();
+              one.addProperty("endpoint", member.endpoint());
+              one.addProperty("stale", member.as("health", Health.class).leader() == null);
+              one.add("now", latest(member.report("history")));
+              return one;
+            })
             .toList();
     return new GsonBuilder().disableHtmlEscaping().create().toJson(members);
   }
@@ -137,13 +134,12 @@ public final class Top implements Callable<Integer> {
     history
         .getAsJsonObject("series")
         .entrySet()
-        .forEach(
-            series -> {
-              var values = series.getValue().getAsJsonArray();
-              if (!values.isEmpty()) {
-                latest.add(series.getKey(), values.get(values.size() - 1));
-              }
-            });
+        .forEach(series -> {
+          var values = series.getValue().getAsJsonArray();
+          if (!values.isEmpty()) {
+            latest.add(series.getKey(), values.get(values.size() - 1));
+          }
+        });
     return latest;
   }
 }

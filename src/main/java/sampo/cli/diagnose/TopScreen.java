@@ -57,11 +57,9 @@ final class TopScreen {
     var lines = new ArrayList<>(members().lines(Integer.MAX_VALUE, columns));
     answers
         .silent()
-        .forEach(
-            (name, why) ->
-                lines.add(
-                    Characters.visible(
-                        "%-12s %s; not included below".formatted(name, why.reason()))));
+        .forEach((name, why) ->
+            lines.add(
+                Characters.visible("%-12s %s; not included below".formatted(name, why.reason()))));
     answers.members().stream()
         .map(member -> member.as("health", Health.class))
         .filter(health -> health.leader() == null)
@@ -206,14 +204,13 @@ final class TopScreen {
         .filter(kind -> kind.count() > 0)
         .sorted(Comparator.comparingLong(kind -> -kind.count()))
         .limit(MOST)
-        .forEach(
-            kind ->
-                table.add(
-                    kind.kind(),
-                    kind.count(),
-                    kind.errors(),
-                    millis(kind.p50Micros()),
-                    millis(kind.p99Micros())));
+        .forEach(kind ->
+            table.add(
+                kind.kind(),
+                kind.count(),
+                kind.errors(),
+                millis(kind.p50Micros()),
+                millis(kind.p99Micros())));
     return table;
   }
 
@@ -240,19 +237,17 @@ final class TopScreen {
                     a.watchers() + b.watchers()))
         .filter(one -> one.reads() + one.writes() + one.watchers() > 0)
         .sorted(
-            Comparator.comparingLong(
-                one ->
-                    -(one.reads() + one.writes() + (one.readBytes() + one.writtenBytes()) / 1024)))
+            Comparator.comparingLong(one ->
+                -(one.reads() + one.writes() + (one.readBytes() + one.writtenBytes()) / 1024)))
         .limit(MOST)
-        .forEach(
-            one ->
-                table.add(
-                    one.prefixBase64().isEmpty() ? "(all keys)" : key(one.prefixBase64()),
-                    one.reads(),
-                    one.writes(),
-                    amount(one.readBytes() / 1e6),
-                    amount(one.writtenBytes() / 1e6),
-                    one.watchers()));
+        .forEach(one ->
+            table.add(
+                one.prefixBase64().isEmpty() ? "(all keys)" : key(one.prefixBase64()),
+                one.reads(),
+                one.writes(),
+                amount(one.readBytes() / 1e6),
+                amount(one.writtenBytes() / 1e6),
+                one.watchers()));
     return table;
   }
 
@@ -273,13 +268,12 @@ final class TopScreen {
                     a.errors() + b.errors()))
         .sorted(Comparator.comparingLong(one -> -(one.requests() + one.bytes() / 1024)))
         .limit(MOST)
-        .forEach(
-            one ->
-                table.add(
-                    (one.address() + " " + one.user()).strip(),
-                    one.requests(),
-                    one.errors(),
-                    amount(one.bytes() / 1e6)));
+        .forEach(one ->
+            table.add(
+                (one.address() + " " + one.user()).strip(),
+                one.requests(),
+                one.errors(),
+                amount(one.bytes() / 1e6)));
     return table;
   }
 
@@ -295,12 +289,11 @@ final class TopScreen {
         .flatMap(load -> load.delays().stream().map(one -> Map.entry(load.member(), one)))
         .sorted(Comparator.comparingLong(one -> -one.getValue().micros()))
         .limit(MOST)
-        .forEach(
-            at -> {
-              var one = at.getValue();
-              var client = (one.address() + " " + one.user()).strip();
-              table.add(client, one.requests(), millis(one.micros()), one.waitsFor(), at.getKey());
-            });
+        .forEach(at -> {
+          var one = at.getValue();
+          var client = (one.address() + " " + one.user()).strip();
+          table.add(client, one.requests(), millis(one.micros()), one.waitsFor(), at.getKey());
+        });
     return table;
   }
 
@@ -321,19 +314,18 @@ final class TopScreen {
         .flatMap(load -> load.slowest().stream())
         .sorted(Comparator.comparingLong(one -> -one.totalMicros()))
         .limit(MOST)
-        .forEach(
-            one ->
-                table.add(
-                    time(one.time()),
-                    one.kind(),
-                    key(one.keyBase64()),
-                    millis(one.totalMicros()),
-                    millis(one.stages().queue()),
-                    millis(one.stages().disk()),
-                    millis(one.stages().replication()),
-                    millis(one.stages().apply()),
-                    millis(one.stages().send()),
-                    one.client()));
+        .forEach(one ->
+            table.add(
+                time(one.time()),
+                one.kind(),
+                key(one.keyBase64()),
+                millis(one.totalMicros()),
+                millis(one.stages().queue()),
+                millis(one.stages().disk()),
+                millis(one.stages().replication()),
+                millis(one.stages().apply()),
+                millis(one.stages().send()),
+                one.client()));
     return table;
   }
 

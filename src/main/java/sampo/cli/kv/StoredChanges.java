@@ -61,11 +61,10 @@ final class StoredChanges {
   void watch(Connection cluster, WatchCreateRequest request) throws InterruptedException {
     var feed = new WatchFeed(request);
     var reading =
-        new FutureTask<>(
-            () -> {
-              feed.run(cluster, this::receive);
-              return true;
-            });
+        new FutureTask<>(() -> {
+          feed.run(cluster, this::receive);
+          return true;
+        });
     Thread reader = Thread.ofVirtual().start(reading);
     Thread asker = Thread.ofVirtual().start(() -> askWhenSilent(feed));
     try {

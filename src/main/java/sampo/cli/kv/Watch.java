@@ -111,14 +111,13 @@ public final class Watch implements Callable<Integer> {
             threads.add(
                 Thread.ofPlatform()
                     .daemon()
-                    .start(
-                        () -> {
-                          try {
-                            task.run();
-                          } catch (Exception e) {
-                            failure.complete(e);
-                          }
-                        }));
+                    .start(() -> {
+                      try {
+                        task.run();
+                      } catch (Exception e) {
+                        failure.complete(e);
+                      }
+                    }));
     start.accept(() -> followLines(cluster, start));
     try {
       return failure.get();

@@ -63,7 +63,7 @@ record LocalProcess(long id) {
     } catch (IOException | DirectoryIteratorException hiddenOrEnded) {
       return Set.of();
     }
-    return targets;
+    return Set.copyOf(targets);
   }
 
   private List<String> words(String file) throws IOException {

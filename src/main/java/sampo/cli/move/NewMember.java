@@ -160,16 +160,15 @@ record NewMember(Settings settings, String user, Findings findings) {
             filesOf(security.clients(), settings.clientSockets()),
             filesOf(security.peers(), settings.listenPeerUrls()))
         .filter(Objects::nonNull)
-        .forEach(
-            files ->
-                Collections.addAll(
-                    all,
-                    files.certificate(),
-                    files.key(),
-                    files.clientCertificate(),
-                    files.clientKey(),
-                    files.trusted(),
-                    files.revoked()));
+        .forEach(files ->
+            Collections.addAll(
+                all,
+                files.certificate(),
+                files.key(),
+                files.clientCertificate(),
+                files.clientKey(),
+                files.trusted(),
+                files.revoked()));
     if (security.peers().source() instanceof CertificateSource.Secret(Path file)) {
       all.add(file);
     }
@@ -288,11 +287,9 @@ record NewMember(Settings settings, String user, Findings findings) {
             && HostAddresses.of(url.host()).stream()
                 .filter(NewMember::isLocal)
                 .map(address -> new Listener(address, url.port(), ""))
-                .anyMatch(
-                    one ->
-                        sockets.stream()
-                            .anyMatch(
-                                own -> own.secure() == url.secure() && one.isCoveredBy(own))));
+                .anyMatch(one ->
+                    sockets.stream()
+                        .anyMatch(own -> own.secure() == url.secure() && one.isCoveredBy(own))));
   }
 
   private static boolean isLocal(InetAddress address) {

@@ -42,33 +42,31 @@ public final class MemberStatus {
   static Answer answer(Map<String, StatusResponse> byEndpoint, boolean withSampoVersion) {
     var rows = new ArrayList<List<String>>();
     var answer = Answer.ofMembers(json(byEndpoint, withSampoVersion));
-    byEndpoint.forEach(
-        (endpoint, status) -> {
-          var row = row(endpoint, status);
-          rows.add(row);
-          answer.line(String.join(", ", row));
-          addFields(answer, endpoint, status);
-          if (withSampoVersion) {
-            answer.field("SampoVersion", GoText.quoted(status.getSampoVersion()));
-          }
-          answer.endOfFields();
-        });
+    byEndpoint.forEach((endpoint, status) -> {
+      var row = row(endpoint, status);
+      rows.add(row);
+      answer.line(String.join(", ", row));
+      addFields(answer, endpoint, status);
+      if (withSampoVersion) {
+        answer.field("SampoVersion", GoText.quoted(status.getSampoVersion()));
+      }
+      answer.endOfFields();
+    });
     return answer.table(new Table(TITLES, rows));
   }
 
   static String json(Map<String, StatusResponse> byEndpoint, boolean withSampoVersion) {
     return byEndpoint.entrySet().stream()
-        .map(
-            e -> {
-              var version = e.getValue().getSampoVersion();
-              return "{\"Endpoint\":%s,\"Status\":%s%s}"
-                  .formatted(
-                      Json.quoted(e.getKey()),
-                      Json.of(e.getValue()),
-                      withSampoVersion && !version.isEmpty()
-                          ? ",\"SampoVersion\":" + Json.quoted(version)
-                          : "");
-            })
+        .map(e -> {
+          var version = e.getValue().getSampoVersion();
+          return "{\"Endpoint\":%s,\"Status\":%s%s}"
+              .formatted(
+                  Json.quoted(e.getKey()),
+                  Json.of(e.getValue()),
+                  withSampoVersion && !version.isEmpty()
+                      ? ",\"SampoVersion\":" + Json.quoted(version)
+                      : "");
+        })
         .collect(Collectors.joining(",", "[", "]"));
   }
 

@@ -41,15 +41,14 @@ public record SimpleOutput(PrintStream out, boolean hex) implements Output {
 
   @Override
   public void get(Iterator<RangeResponse> chunks, RangeView show) {
-    chunks.forEachRemaining(
-        chunk -> {
-          switch (show) {
-            case COUNT -> out.println(chunk.getCount());
-            case KEYS -> each(chunk.getKvsList(), (to, pair) -> to.line(pair.getKey()));
-            case VALUES -> each(chunk.getKvsList(), (to, pair) -> to.line(pair.getValue()));
-            case PAIRS -> each(chunk.getKvsList(), SimpleOutput::pair);
-          }
-        });
+    chunks.forEachRemaining(chunk -> {
+      switch (show) {
+        case COUNT -> out.println(chunk.getCount());
+        case KEYS -> each(chunk.getKvsList(), (to, pair) -> to.line(pair.getKey()));
+        case VALUES -> each(chunk.getKvsList(), (to, pair) -> to.line(pair.getValue()));
+        case PAIRS -> each(chunk.getKvsList(), SimpleOutput::pair);
+      }
+    });
   }
 
   @Override
@@ -86,19 +85,18 @@ public record SimpleOutput(PrintStream out, boolean hex) implements Output {
 
   @Override
   public void status(Map<String, StatusResponse> byEndpoint) {
-    byEndpoint.forEach(
-        (endpoint, status) ->
-            columns(
-                endpoint,
-                Long.toHexString(status.getHeader().getMemberId()),
-                status.getVersion(),
-                size(status.getDbSize()),
-                status.getLeader() == status.getHeader().getMemberId(),
-                status.getIsLearner(),
-                Long.toUnsignedString(status.getRaftTerm()),
-                Long.toUnsignedString(status.getRaftIndex()),
-                Long.toUnsignedString(status.getRaftAppliedIndex()),
-                String.join(", ", status.getErrorsList())));
+    byEndpoint.forEach((endpoint, status) ->
+        columns(
+            endpoint,
+            Long.toHexString(status.getHeader().getMemberId()),
+            status.getVersion(),
+            size(status.getDbSize()),
+            status.getLeader() == status.getHeader().getMemberId(),
+            status.getIsLearner(),
+            Long.toUnsignedString(status.getRaftTerm()),
+            Long.toUnsignedString(status.getRaftIndex()),
+            Long.toUnsignedString(status.getRaftAppliedIndex()),
+            String.join(", ", status.getErrorsList())));
     // Scripts count these lines and their columns, so only a terminal gets more.
     if (Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent()) {
       if (!byEndpoint.isEmpty()) {

@@ -12,11 +12,10 @@ public record Table(List<String> titles, List<List<String>> rows) {
   String text() {
     int[] widths =
         IntStream.range(0, titles.size())
-            .map(
-                column ->
-                    Math.max(
-                        width(titles.get(column)),
-                        rows.stream().mapToInt(row -> width(row.get(column))).max().orElse(0)))
+            .map(column ->
+                Math.max(
+                    width(titles.get(column)),
+                    rows.stream().mapToInt(row -> width(row.get(column))).max().orElse(0)))
             .toArray();
     var text = new StringBuilder(frame(widths, "┌", "┬", "┐"));
     text.append(
@@ -40,12 +39,11 @@ public record Table(List<String> titles, List<List<String>> rows) {
 
   private static String line(int[] widths, List<String> cells, boolean centered) {
     return IntStream.range(0, widths.length)
-        .mapToObj(
-            column -> {
-              int free = widths[column] + 2 - width(cells.get(column));
-              int left = centered ? free / 2 : free - 1;
-              return " ".repeat(left) + cells.get(column) + " ".repeat(free - left);
-            })
+        .mapToObj(column -> {
+          int free = widths[column] + 2 - width(cells.get(column));
+          int left = centered ? free / 2 : free - 1;
+          return " ".repeat(left) + cells.get(column) + " ".repeat(free - left);
+        })
         .collect(Collectors.joining("│", "│", "│\n"));
   }
 }

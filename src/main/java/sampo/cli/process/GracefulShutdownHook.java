@@ -71,7 +71,7 @@ public final class GracefulShutdownHook {
 
   private static void forget(Thread hook) {
     try {
-      boolean unused = Runtime.getRuntime().removeShutdownHook(hook);
+      var _ = Runtime.getRuntime().removeShutdownHook(hook);
     } catch (IllegalStateException ending) {
       // The hook runs, and ends the process.
     }

@@ -93,7 +93,7 @@ public final class Invocation {
           begin = at + 1;
         }
       }
-      return entries;
+      return List.copyOf(entries);
     } catch (IOException notLinux) {
       return List.of();
     }

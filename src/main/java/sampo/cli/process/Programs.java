@@ -83,12 +83,11 @@ public final class Programs {
 
   private static List<ByteString> environment(Map<String, String> variables) {
     var entries = new ArrayList<>(Invocation.callerEnvironment());
-    variables.forEach(
-        (name, value) -> {
-          var start = ByteString.copyFromUtf8(name + "=");
-          entries.removeIf(entry -> entry.startsWith(start));
-          entries.add(start.concat(RawText.bytes(value)));
-        });
+    variables.forEach((name, value) -> {
+      var start = ByteString.copyFromUtf8(name + "=");
+      entries.removeIf(entry -> entry.startsWith(start));
+      entries.add(start.concat(RawText.bytes(value)));
+    });
     return entries;
   }
 

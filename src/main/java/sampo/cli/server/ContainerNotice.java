@@ -104,11 +104,9 @@ final class ContainerNotice {
     return listened
         .filter(url -> url.port() > 0)
         .min(Comparator.comparing(HttpUrl::secure))
-        .map(
-            url ->
-                url.isWildcard()
-                    ? HttpUrl.parse(
-                        (url.secure() ? "https" : "http") + "://127.0.0.1:" + url.port())
-                    : url);
+        .map(url ->
+            url.isWildcard()
+                ? HttpUrl.parse((url.secure() ? "https" : "http") + "://127.0.0.1:" + url.port())
+                : url);
   }
 }

@@ -107,11 +107,10 @@ public final class Server implements Callable<Integer> {
     var _ =
         member
             .whenReady()
-            .thenRun(
-                () -> {
-                  systemd.send(SystemdNotice.READY);
-                  etcd.ready();
-                });
+            .thenRun(() -> {
+              systemd.send(SystemdNotice.READY);
+              etcd.ready();
+            });
     Runtime.getRuntime()
         .addShutdownHook(
             Thread.ofPlatform()

@@ -38,14 +38,13 @@ public final class RawText {
     }
     var out = new ByteArrayOutputStream(text.length());
     text.codePoints()
-        .forEach(
-            each -> {
-              if (isEscape(each)) {
-                out.write(each - ESCAPE);
-              } else {
-                out.writeBytes(Character.toString(each).getBytes(UTF_8));
-              }
-            });
+        .forEach(each -> {
+          if (isEscape(each)) {
+            out.write(each - ESCAPE);
+          } else {
+            out.writeBytes(Character.toString(each).getBytes(UTF_8));
+          }
+        });
     return ByteString.copyFrom(out.toByteArray());
   }
 

@@ -62,11 +62,10 @@ final class SnapshotLocation implements Callable<Integer> {
       }
     }
     var out = spec.commandLine().getOut();
-    members.forEach(
-        (name, lines) -> {
-          out.println(Characters.visible(name + ": " + lines.getFirst()));
-          lines.stream().skip(1).forEach(line -> out.println("  " + Characters.visible(line)));
-        });
+    members.forEach((name, lines) -> {
+      out.println(Characters.visible(name + ": " + lines.getFirst()));
+      lines.stream().skip(1).forEach(line -> out.println("  " + Characters.visible(line)));
+    });
     return 0;
   }
 

@@ -74,13 +74,12 @@ final class SnapshotTimelines implements Callable<Integer> {
             location + " has no scheduled backups: give a member's --backup-dir" + WHERE);
       }
       if (remove == null) {
-        all.forEach(
-            each ->
-                print(
-                    each,
-                    obstacle(each, records)
-                        .map(why -> "stays, because " + why)
-                        .orElse("can be removed")));
+        all.forEach(each ->
+            print(
+                each,
+                obstacle(each, records)
+                    .map(why -> "stays, because " + why)
+                    .orElse("can be removed")));
       } else {
         remove(Long.parseUnsignedLong(remove, 16), all, destination, records);
       }

@@ -61,10 +61,9 @@ final class AskedFlags {
   private static boolean asks(Node value) {
     List<Node> items = value instanceof SequenceNode list ? list.getValue() : List.of(value);
     return items.stream()
-        .anyMatch(
-            item ->
-                item instanceof ScalarNode scalar
-                    && !item.getTag().equals(Tag.NULL)
-                    && !scalar.getValue().strip().matches("(?i)|\\*|0|n|no|off|f|false"));
+        .anyMatch(item ->
+            item instanceof ScalarNode scalar
+                && !item.getTag().equals(Tag.NULL)
+                && !scalar.getValue().strip().matches("(?i)|\\*|0|n|no|off|f|false"));
   }
 }

@@ -157,11 +157,10 @@ public record ClusterRequests(Environment environment, Config config) {
         .map(PASSWORD::matcher)
         .flatMap(name -> name.lookingAt() ? Stream.of(name.group()) : Stream.empty())
         .sorted()
-        .map(
-            name ->
-                name
-                    + " does not enable authentication: set SAMPO_ROOT_PASSWORD or"
-                    + " SAMPO_ROOT_PASSWORD_FILE");
+        .map(name ->
+            name
+                + " does not enable authentication: set SAMPO_ROOT_PASSWORD or"
+                + " SAMPO_ROOT_PASSWORD_FILE");
   }
 
   /// Bitnami's image demands a password by default, and etcd's never. So the demand needs a sign: a
@@ -174,10 +173,9 @@ public record ClusterRequests(Environment environment, Config config) {
                 .filter(environment.variables()::containsKey));
     return sign.findFirst()
         .filter(_ -> !YES.matcher(environment.value(ALLOW_NONE)).matches())
-        .map(
-            name ->
-                ("%s asks for authentication, but there is no password to enable it: set"
-                        + " ETCD_ROOT_PASSWORD, or %s=yes")
-                    .formatted(name, ALLOW_NONE));
+        .map(name ->
+            ("%s asks for authentication, but there is no password to enable it: set"
+                    + " ETCD_ROOT_PASSWORD, or %s=yes")
+                .formatted(name, ALLOW_NONE));
   }
 }

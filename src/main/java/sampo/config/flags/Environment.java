@@ -82,10 +82,9 @@ public record Environment(Map<String, String> variables) implements IDefaultValu
     return OF_IMAGE.keySet().stream()
         .filter(name -> !isInImage() && isSet(name))
         .sorted()
-        .map(
-            name ->
-                "%s enables authentication only in the container image: set %s instead"
-                    .formatted(name, name.replace("ETCD_", "SAMPO_")))
+        .map(name ->
+            "%s enables authentication only in the container image: set %s instead"
+                .formatted(name, name.replace("ETCD_", "SAMPO_")))
         .toList();
   }
 
@@ -109,13 +108,11 @@ public record Environment(Map<String, String> variables) implements IDefaultValu
   static List<String> hiddenByFile(ParseResult parsed) {
     return RECOVERY_FLAGS.stream()
         .filter(flag -> parsed.hasMatchedOption("--" + flag))
-        .flatMap(
-            flag ->
-                ownVariable(flag)
-                    .map(
-                        name ->
-                            "--%s has no effect beside --config-file: set %s instead"
-                                .formatted(flag, name)))
+        .flatMap(flag ->
+            ownVariable(flag)
+                .map(name ->
+                    "--%s has no effect beside --config-file: set %s instead"
+                        .formatted(flag, name)))
         .toList();
   }
 
@@ -159,12 +156,11 @@ public record Environment(Map<String, String> variables) implements IDefaultValu
       variablesOf(option)
           .filter(this::isSet)
           .findFirst()
-          .ifPresent(
-              variable -> {
-                throw new InvalidSettings(
-                    "conflicting environment variable: %s is shadowed by --%s, unset one of them"
-                        .formatted(variable, flag(option)));
-              });
+          .ifPresent(variable -> {
+            throw new InvalidSettings(
+                "conflicting environment variable: %s is shadowed by --%s, unset one of them"
+                    .formatted(variable, flag(option)));
+          });
     }
   }
 
@@ -209,15 +205,14 @@ public record Environment(Map<String, String> variables) implements IDefaultValu
     }
     List<String> values = new ArrayList<>();
     FlagNames.namesOf(flag(option))
-        .forEach(
-            name -> {
-              String value = variables.get(FlagNames.variable(name));
-              if (value != null && (!value.isEmpty() || FlagNames.takesEmpty(name))) {
-                var today = FlagNames.today(new Flag(name, value)).value();
-                values.add(GoSyntax.translate(option, String.valueOf(today)));
-              }
-            });
-    return values;
+        .forEach(name -> {
+          String value = variables.get(FlagNames.variable(name));
+          if (value != null && (!value.isEmpty() || FlagNames.takesEmpty(name))) {
+            var today = FlagNames.today(new Flag(name, value)).value();
+            values.add(GoSyntax.translate(option, String.valueOf(today)));
+          }
+        });
+    return List.copyOf(values);
   }
 
   boolean isSet(String variable) {

@@ -113,11 +113,10 @@ final class IdleFlags {
     if (listened.stream().allMatch(HttpUrl::isLoopback)) {
       advertised.stream()
           .filter(IdleFlags::isRemote)
-          .map(
-              url ->
-                  ("%s has only a loopback address, but other machines are told to use"
-                          + " %s: listen at that address, or at 0.0.0.0")
-                      .formatted(flag, url))
+          .map(url ->
+              ("%s has only a loopback address, but other machines are told to use"
+                      + " %s: listen at that address, or at 0.0.0.0")
+                  .formatted(flag, url))
           .forEach(notes::add);
     }
   }
@@ -231,23 +230,22 @@ final class IdleFlags {
     var found = new TreeSet<String>();
     space
         .prefixQuotas()
-        .forEach(
-            (bytes, size) -> {
-              String prefix = bytes.toStringUtf8();
-              String why =
-                  size > space.quotaBytes()
-                      ? "limits nothing, because its size is above --quota-backend-bytes"
-                      : null;
-              if (Literals.prefix(prefix) != null || Literals.hasSize(prefix)) {
-                why =
-                    "limits only the keys that begin with exactly this text: list each prefix"
-                        + " without wildcards or quotes, with commas between them, such as"
-                        + " /tenants/a/=100MB,/tenants/b/=1GiB";
-              }
-              if (why != null) {
-                found.add(note("--prefix-quota", prefix, why));
-              }
-            });
+        .forEach((bytes, size) -> {
+          String prefix = bytes.toStringUtf8();
+          String why =
+              size > space.quotaBytes()
+                  ? "limits nothing, because its size is above --quota-backend-bytes"
+                  : null;
+          if (Literals.prefix(prefix) != null || Literals.hasSize(prefix)) {
+            why =
+                "limits only the keys that begin with exactly this text: list each prefix"
+                    + " without wildcards or quotes, with commas between them, such as"
+                    + " /tenants/a/=100MB,/tenants/b/=1GiB";
+          }
+          if (why != null) {
+            found.add(note("--prefix-quota", prefix, why));
+          }
+        });
     notes.addAll(found);
   }
 

@@ -55,22 +55,21 @@ final class OwnVariables {
     ofRecovery.forEach(known::add);
     var notes = new ArrayList<String>();
     new TreeMap<>(variables)
-        .forEach(
-            (name, value) -> {
-              if (value.isBlank() || !name.toUpperCase(Locale.ROOT).startsWith(PREFIX)) {
-                return;
-              }
-              var values = VALUES.get(name);
-              if (!known.contains(name) && !OF_OTHERS.matcher(name).matches()) {
-                notes.add(
-                    "environment variable %s has no effect%s"
-                        .formatted(name, advice(name.toUpperCase(Locale.ROOT), known, command)));
-              } else if (values != null && !values.contains(asRead(name, value))) {
-                notes.add(
-                    "environment variable %s has no effect: its value is none of %s"
-                        .formatted(name, String.join(", ", values)));
-              }
-            });
+        .forEach((name, value) -> {
+          if (value.isBlank() || !name.toUpperCase(Locale.ROOT).startsWith(PREFIX)) {
+            return;
+          }
+          var values = VALUES.get(name);
+          if (!known.contains(name) && !OF_OTHERS.matcher(name).matches()) {
+            notes.add(
+                "environment variable %s has no effect%s"
+                    .formatted(name, advice(name.toUpperCase(Locale.ROOT), known, command)));
+          } else if (values != null && !values.contains(asRead(name, value))) {
+            notes.add(
+                "environment variable %s has no effect: its value is none of %s"
+                    .formatted(name, String.join(", ", values)));
+          }
+        });
     return notes;
   }
 

@@ -164,14 +164,13 @@ final class TlsFlags {
 
   /// @throws InvalidSettings if the flags contradict one another
   TlsSettings clients() {
-    return checked(
-        () ->
-            new TlsSettings(
-                source(files("", cert, key, null, null, trusted, revoked), auto),
-                certAuth,
-                List.of(),
-                list(allowedHosts),
-                protocols()));
+    return checked(() ->
+        new TlsSettings(
+            source(files("", cert, key, null, null, trusted, revoked), auto),
+            certAuth,
+            List.of(),
+            list(allowedHosts),
+            protocols()));
   }
 
   /// @throws InvalidSettings if the flags contradict one another
@@ -179,23 +178,22 @@ final class TlsFlags {
     if (peerSecret != null) {
       return secret(peerSecret);
     }
-    return checked(
-        () ->
-            new TlsSettings(
-                source(
-                    files(
-                        "peer-",
-                        peerCert,
-                        peerKey,
-                        peerDialCert,
-                        peerDialKey,
-                        peerTrusted,
-                        peerRevoked),
-                    peerAuto),
-                peerCertAuth,
-                list(peerAllowedNames),
-                list(peerAllowedHosts),
-                protocols()));
+    return checked(() ->
+        new TlsSettings(
+            source(
+                files(
+                    "peer-",
+                    peerCert,
+                    peerKey,
+                    peerDialCert,
+                    peerDialKey,
+                    peerTrusted,
+                    peerRevoked),
+                peerAuto),
+            peerCertAuth,
+            list(peerAllowedNames),
+            list(peerAllowedHosts),
+            protocols()));
   }
 
   private TlsSettings secret(Path file) {
@@ -211,10 +209,9 @@ final class TlsFlags {
           "--peer-secret-file takes the place of certificates: give either it or the flags"
               + " --peer-cert-file, --peer-auto-tls and the like");
     }
-    return checked(
-        () ->
-            new TlsSettings(
-                new CertificateSource.Secret(file), false, List.of(), List.of(), protocols()));
+    return checked(() ->
+        new TlsSettings(
+            new CertificateSource.Secret(file), false, List.of(), List.of(), protocols()));
   }
 
   private TlsProtocols protocols() {

@@ -47,16 +47,14 @@ final class UnreadRequests {
     return FLAGS.stream()
         .filter(flag -> !overridden.contains(flag))
         .filter(flag -> meeting(flag).noneMatch(each -> asks(effective.getOrDefault(each, ""))))
-        .flatMap(
-            flag ->
-                places(flag, parsed, environment)
-                    .map(
-                        place ->
-                            hasFile
-                                ? "%s has no effect: set %s in the file of --config-file"
-                                    .formatted(place, flag)
-                                : "%s has no effect: give its value as %s"
-                                    .formatted(place, FlagNames.variable(flag))))
+        .flatMap(flag ->
+            places(flag, parsed, environment)
+                .map(place ->
+                    hasFile
+                        ? "%s has no effect: set %s in the file of --config-file"
+                            .formatted(place, flag)
+                        : "%s has no effect: give its value as %s"
+                            .formatted(place, FlagNames.variable(flag))))
         .toList();
   }
 

@@ -163,12 +163,11 @@ public final class UnsupportedFlags {
   /// @throws InvalidSettings if one of them is refused
   static List<String> notes(CommandSpec command) {
     Map<String, OptionSpec> options = command.optionsMap();
-    REFUSED.forEach(
-        (name, why) -> {
-          if (asks(value(options, name))) {
-            throw new InvalidSettings("--%s is not supported: %s".formatted(name, why));
-          }
-        });
+    REFUSED.forEach((name, why) -> {
+      if (asks(value(options, name))) {
+        throw new InvalidSettings("--%s is not supported: %s".formatted(name, why));
+      }
+    });
     String deprecation = value(options, V2_DEPRECATION);
     if (!V2_DEPRECATIONS.contains(deprecation)) {
       throw new InvalidSettings(
@@ -176,12 +175,11 @@ public final class UnsupportedFlags {
               .formatted(deprecation, V2_DEPRECATION));
     }
     List<String> notes = new ArrayList<>();
-    IGNORED.forEach(
-        (name, why) -> {
-          if (!value(options, name).isEmpty()) {
-            notes.add("--%s has no effect: %s".formatted(name, why));
-          }
-        });
+    IGNORED.forEach((name, why) -> {
+      if (!value(options, name).isEmpty()) {
+        notes.add("--%s has no effect: %s".formatted(name, why));
+      }
+    });
     return notes;
   }
 

@@ -148,20 +148,18 @@ final class Availability {
     if (links.isLockedOut(member)) {
       lockedOut(member.id());
     }
-    findings.replaceAll(
-        one ->
-            one.id().equals(NO_LEADER) && one.member().equals(member.member())
-                ? withoutLeader(member, one)
-                : one);
+    findings.replaceAll(one ->
+        one.id().equals(NO_LEADER) && one.member().equals(member.member())
+            ? withoutLeader(member, one)
+            : one);
     if (awaitsRemovedPeer(member)) {
       var wayBack = links.address(member.id()).map(Remedy::rejoin).map(links::sentence).orElse("");
-      findings.replaceAll(
-          one ->
-              one.id().equals("lost-data") && one.member().equals(member.member())
-                  ? one.with(
-                      one.severity(),
-                      one.text() + " It waits for a member that was removed since." + wayBack)
-                  : one);
+      findings.replaceAll(one ->
+          one.id().equals("lost-data") && one.member().equals(member.member())
+              ? one.with(
+                  one.severity(),
+                  one.text() + " It waits for a member that was removed since." + wayBack)
+              : one);
     }
   }
 
@@ -251,10 +249,9 @@ final class Availability {
     int up = voters.size() - names.size();
     var reasons =
         causes.stream()
-            .filter(
-                one ->
-                    (isReason(one) && names.contains(one.member()))
-                        || (!hasLeader && one.id().equals(LINK_DOWN)))
+            .filter(one ->
+                (isReason(one) && names.contains(one.member()))
+                    || (!hasLeader && one.id().equals(LINK_DOWN)))
             .toList();
     var effect = hasLeader ? withLeader(up) : withoutLeader(up);
     var all = new ArrayList<>(causes);
@@ -350,14 +347,13 @@ final class Availability {
     for (Health one : links.members()) {
       links
           .address(one.id())
-          .map(
-              address ->
-                  new Remedy.Holder(
-                      one.member(),
-                      address,
-                      Long.parseUnsignedLong(one.cluster(), 16),
-                      one.commitIndex(),
-                      !one.hasLostData()))
+          .map(address ->
+              new Remedy.Holder(
+                  one.member(),
+                  address,
+                  Long.parseUnsignedLong(one.cluster(), 16),
+                  one.commitIndex(),
+                  !one.hasLostData()))
           .ifPresent(holders::add);
     }
     var all =

@@ -106,7 +106,8 @@ final class Causes {
     var causes = new ArrayList<>(distinct.values());
     causes.sort(
         Comparator.comparing(Finding::severity)
-            .thenComparing(one -> ORDER.contains(one.id()) ? ORDER.indexOf(one.id()) : ORDER.size())
+            .thenComparingInt(
+                one -> ORDER.contains(one.id()) ? ORDER.indexOf(one.id()) : ORDER.size())
             .thenComparing(Finding::member));
     return causes;
   }

@@ -56,15 +56,12 @@ public final class ClusterDiagnosis {
     var reasons = new HashMap<String, String>();
     members().map(Health::waiting).filter(Objects::nonNull).forEach(reasons::putAll);
     var all = new TreeMap<>(silent);
-    all.replaceAll(
-        (_, one) -> {
-          var reason = reasons.get(one.id());
-          boolean isAbsent =
-              one.kind() == Silence.Kind.NO_RESPONSE || one.kind() == Silence.Kind.NOT_RUNNING;
-          return reason != null && isAbsent
-              ? new Silence(one.id(), Silence.Kind.WAITS, reason)
-              : one;
-        });
+    all.replaceAll((_, one) -> {
+      var reason = reasons.get(one.id());
+      boolean isAbsent =
+          one.kind() == Silence.Kind.NO_RESPONSE || one.kind() == Silence.Kind.NOT_RUNNING;
+      return reason != null && isAbsent ? new Silence(one.id(), Silence.Kind.WAITS, reason) : one;
+    });
     return all;
   }
 
@@ -233,18 +230,17 @@ public final class ClusterDiagnosis {
     long committed = members().mapToLong(Health::commitIndex).max().orElse(0);
     members()
         .filter(member -> committed - member.appliedIndex() > LAG)
-        .forEach(
-            member ->
-                add(
-                    "behind",
-                    catchesUp(member) ? info : warning,
-                    member.member(),
-                    String.format(
-                            Locale.ROOT,
-                            "It lacks %,d entries that others have: its disk, processor or network"
-                                + " is too",
-                            committed - member.appliedIndex())
-                        + " slow, or it has just started."));
+        .forEach(member ->
+            add(
+                "behind",
+                catchesUp(member) ? info : warning,
+                member.member(),
+                String.format(
+                        Locale.ROOT,
+                        "It lacks %,d entries that others have: its disk, processor or network"
+                            + " is too",
+                        committed - member.appliedIndex())
+                    + " slow, or it has just started."));
   }
 
   /// Sampo 0.2.0 has reports but no version in them, and 0.1.0 has no reports.
@@ -271,14 +267,13 @@ public final class ClusterDiagnosis {
         .flatMap(member -> member.settings().keySet().stream())
         .distinct()
         .filter(name -> values(member -> setting(member, name)).size() > 1)
-        .forEach(
-            name ->
-                add(
-                    "settings-differ",
-                    warning,
-                    "",
-                    "--%s differs: %s. What clients see then depends on who leads."
-                        .formatted(name, by(member -> setting(member, name)))));
+        .forEach(name ->
+            add(
+                "settings-differ",
+                warning,
+                "",
+                "--%s differs: %s. What clients see then depends on who leads."
+                    .formatted(name, by(member -> setting(member, name)))));
   }
 
   private static String setting(Health member, String name) {
@@ -293,11 +288,10 @@ public final class ClusterDiagnosis {
   private String by(Function<Health, String> value) {
     var names = new HashMap<String, List<String>>();
     members()
-        .forEach(
-            member ->
-                names
-                    .computeIfAbsent(value.apply(member), _ -> new ArrayList<>())
-                    .add(member.member()));
+        .forEach(member ->
+            names
+                .computeIfAbsent(value.apply(member), _ -> new ArrayList<>())
+                .add(member.member()));
     return names.entrySet().stream()
         .map(each -> String.join(" and ", each.getValue()) + ": " + each.getKey())
         .sorted()

@@ -68,15 +68,14 @@ public final class Delays {
   public synchronized void sample() {
     long now = nanoTime.getAsLong();
     worst.values().removeIf(old -> now - old.at() > KEEP_NANOS);
-    queues.forEach(
-        (queue, backlog) -> {
-          var delays = backlog.get().delays();
-          for (var delay : delays.subList(0, Math.min(MOST, delays.size()))) {
-            if (delay.nanos() >= LEAST_NANOS) {
-              worst.merge(new Key(queue, delay.flow()), new Worst(delay, now), Delays::longer);
-            }
-          }
-        });
+    queues.forEach((queue, backlog) -> {
+      var delays = backlog.get().delays();
+      for (var delay : delays.subList(0, Math.min(MOST, delays.size()))) {
+        if (delay.nanos() >= LEAST_NANOS) {
+          worst.merge(new Key(queue, delay.flow()), new Worst(delay, now), Delays::longer);
+        }
+      }
+    });
     if (worst.size() > MOST) {
       longestFirst().stream().skip(MOST).map(Map.Entry::getKey).toList().forEach(worst::remove);
     }

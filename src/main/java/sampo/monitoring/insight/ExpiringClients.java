@@ -210,15 +210,14 @@ public final class ExpiringClients {
     var horizon = time.instant().plus(warning);
     return uses.values().stream()
         .filter(use -> counts(use) && use.expiry.isBefore(horizon))
-        .map(
-            use ->
-                new Client(
-                    use.name,
-                    use.host,
-                    use.expiry,
-                    shortened(use.chain.endingCa()),
-                    use.chain.isOfInit(),
-                    isRoutine(use)))
+        .map(use ->
+            new Client(
+                use.name,
+                use.host,
+                use.expiry,
+                shortened(use.chain.endingCa()),
+                use.chain.isOfInit(),
+                isRoutine(use)))
         .distinct()
         .sorted(
             Comparator.comparing(Client::isRoutine)

@@ -67,12 +67,11 @@ public final class Growth {
   /// The prefixes that grow, the fastest first.
   List<Growing> growing() {
     var found = new ArrayList<Growing>();
-    trends.forEach(
-        (prefix, trend) -> {
-          if (trend.rises >= STEPS && trend.quiet == 0 && trend.last - trend.first >= LEAST) {
-            found.add(new Growing(prefix, trend.first, trend.last, trend.steps - 1));
-          }
-        });
+    trends.forEach((prefix, trend) -> {
+      if (trend.rises >= STEPS && trend.quiet == 0 && trend.last - trend.first >= LEAST) {
+        found.add(new Growing(prefix, trend.first, trend.last, trend.steps - 1));
+      }
+    });
     found.sort(Comparator.comparingLong(one -> one.from() - one.to()));
     return found;
   }

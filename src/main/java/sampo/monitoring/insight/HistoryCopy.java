@@ -44,12 +44,11 @@ public final class HistoryCopy {
     var series = new LinkedHashMap<>(run.series());
     latest
         .series()
-        .forEach(
-            (name, values) -> {
-              var all = Arrays.copyOf(series.getOrDefault(name, values), kept + values.length);
-              System.arraycopy(values, 0, all, kept, values.length);
-              series.put(name, all);
-            });
+        .forEach((name, values) -> {
+          var all = Arrays.copyOf(series.getOrDefault(name, values), kept + values.length);
+          System.arraycopy(values, 0, all, kept, values.length);
+          series.put(name, all);
+        });
     return new History.Hour(run.stepSeconds(), latest.from() - kept * millis(run), series);
   }
 

@@ -229,12 +229,11 @@ public final class Insight {
 
   private synchronized List<Load.Client> clients(ToIntFunction<Work> port) {
     return clients.heaviest(REPORTED).stream()
-        .map(
-            one -> {
-              var origin = one.getKey();
-              int shown = port.applyAsInt(one.getValue());
-              return Load.Client.of(origin.host, shown, origin.user, one.getValue());
-            })
+        .map(one -> {
+          var origin = one.getKey();
+          int shown = port.applyAsInt(one.getValue());
+          return Load.Client.of(origin.host, shown, origin.user, one.getValue());
+        })
         .toList();
   }
 

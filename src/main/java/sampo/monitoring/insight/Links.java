@@ -68,9 +68,8 @@ record Links(List<Health> members, Map<String, Silence> silent) {
   boolean isHeard(Silence one) {
     return !one.hasNoMember()
         && members.stream()
-            .anyMatch(
-                member ->
-                    member.voters().contains(one.id()) && !member.silent().contains(one.id()));
+            .anyMatch(member ->
+                member.voters().contains(one.id()) && !member.silent().contains(one.id()));
   }
 
   /// Whether some member rejects the one with an id for its history.

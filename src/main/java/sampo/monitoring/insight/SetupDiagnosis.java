@@ -89,12 +89,11 @@ final class SetupDiagnosis {
   private String fingerprints() {
     return setups.entrySet().stream()
         .filter(member -> !member.getValue().secrets().isEmpty())
-        .map(
-            member -> {
-              var own = member.getValue().secrets();
-              return "%s presents %s and accepts %s"
-                  .formatted(member.getKey(), own.get(0), String.join(" ", own));
-            })
+        .map(member -> {
+          var own = member.getValue().secrets();
+          return "%s presents %s and accepts %s"
+              .formatted(member.getKey(), own.get(0), String.join(" ", own));
+        })
         .collect(Collectors.joining("; ", "Fingerprints: ", "."));
   }
 

@@ -177,10 +177,8 @@ record Splits(List<Health> members, List<Contact> contacts) {
         .map(side -> Map.entry(side, opponents(side.health, sides)))
         .filter(each -> !each.getValue().isEmpty())
         .max(Comparator.comparingInt(each -> each.getValue().size()))
-        .map(
-            most ->
-                text.formatted(
-                    most.getKey().describe(), String.join(" and ", most.getValue()), REMEDY))
+        .map(most ->
+            text.formatted(most.getKey().describe(), String.join(" and ", most.getValue()), REMEDY))
         .map(full -> new Finding(HISTORIES, critical, "", full));
   }
 

@@ -95,11 +95,10 @@ public final class ClientCertificates implements ConnectionLimit.Handshakes {
               ? tcp.getAddress().getHostAddress()
               : "localhost";
       tls.handshakes()
-          .execute(
-              () -> {
-                var closed = clients.opened(id, host, () -> tls.clientChain(chain));
-                connection.closeFuture().addListener(_ -> closed.run());
-              });
+          .execute(() -> {
+            var closed = clients.opened(id, host, () -> tls.clientChain(chain));
+            connection.closeFuture().addListener(_ -> closed.run());
+          });
     } catch (SSLPeerUnverifiedException | CertificateEncodingException noCertificate) {
       return;
     } catch (RejectedExecutionException stopped) {

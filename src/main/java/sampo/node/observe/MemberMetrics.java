@@ -123,9 +123,8 @@ public final class MemberMetrics {
         set ->
             maintenance
                 .alarms()
-                .forEach(
-                    alarm ->
-                        set.of(1, Long.toHexString(alarm.getMemberID()), alarm.getAlarm().name())),
+                .forEach(alarm ->
+                    set.of(1, Long.toHexString(alarm.getMemberID()), alarm.getAlarm().name())),
         "server_id",
         "alarm_type");
   }

@@ -59,14 +59,13 @@ public final class MemberReport implements AutoCloseable {
                 new ReportProtocol(reports::json),
                 memberReport.reader,
                 parts.replies()::newPositiveId));
-    reports.askOthers(
-        (member, report) -> {
-          var answer = new CompletableFuture<ByteString>();
-          exchange.tell(
-              new Exchange.Ask<>(
-                  new MemberId(member), id -> new ReportQuestion(self, id, report), answer));
-          return answer;
-        });
+    reports.askOthers((member, report) -> {
+      var answer = new CompletableFuture<ByteString>();
+      exchange.tell(
+          new Exchange.Ask<>(
+              new MemberId(member), id -> new ReportQuestion(self, id, report), answer));
+      return answer;
+    });
     return memberReport;
   }
 
@@ -91,11 +90,10 @@ public final class MemberReport implements AutoCloseable {
     json.addProperty("cluster", Long.toHexString(parts.settings().initialCluster().clusterId()));
     json.addProperty("token", parts.settings().initialCluster().token());
     LastRecovery.of(parts.state().store().lineage())
-        .ifPresent(
-            last -> {
-              json.addProperty("recovery", last.text());
-              json.addProperty("recoveryMillis", last.millis());
-            });
+        .ifPresent(last -> {
+          json.addProperty("recovery", last.text());
+          json.addProperty("recoveryMillis", last.millis());
+        });
     addSizes(json);
     json.addProperty("lostData", parts.status().hasLostData());
     json.add("certificates", certificates());

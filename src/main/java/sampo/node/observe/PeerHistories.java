@@ -94,25 +94,23 @@ final class PeerHistories {
   /// The report `copies`: the runs of each copy, by the id of its member.
   synchronized JsonObject json() {
     var all = new JsonObject();
-    peers.forEach(
-        (id, peer) -> {
-          read(id, peer);
-          var runs = new JsonArray();
-          peer.copy.runs().forEach(run -> runs.add(json(run)));
-          all.add(Long.toHexString(id), runs);
-        });
+    peers.forEach((id, peer) -> {
+      read(id, peer);
+      var runs = new JsonArray();
+      peer.copy.runs().forEach(run -> runs.add(json(run)));
+      all.add(Long.toHexString(id), runs);
+    });
     return all;
   }
 
   static JsonObject json(History.Hour hour) {
     var series = new JsonObject();
     hour.series()
-        .forEach(
-            (name, values) -> {
-              var array = new JsonArray(values.length);
-              Arrays.stream(values).forEach(array::add);
-              series.add(name, array);
-            });
+        .forEach((name, values) -> {
+          var array = new JsonArray(values.length);
+          Arrays.stream(values).forEach(array::add);
+          series.add(name, array);
+        });
     var json = new JsonObject();
     json.addProperty("stepSeconds", hour.stepSeconds());
     json.addProperty("from", hour.from());

@@ -105,7 +105,7 @@ public final class DiskCompaction implements Runnable {
         return parts.disk().free() - reserve;
       }
 
-      /// The journal grows by tens of MiB before it is compacted.
+      // The journal grows by tens of MiB before it is compacted.
       @Override
       public long margin() {
         return reserve / 8;

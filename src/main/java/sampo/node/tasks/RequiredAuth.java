@@ -30,13 +30,12 @@ public final class RequiredAuth {
     }
     var _ =
         auth.status(AuthStatusRequest.getDefaultInstance(), Caller.inside(Runnable::run))
-            .whenComplete(
-                (status, _) -> {
-                  if (status != null && !status.getEnabled()) {
-                    whenDisabled.run();
-                  } else {
-                    asks.set(false);
-                  }
-                });
+            .whenComplete((status, _) -> {
+              if (status != null && !status.getEnabled()) {
+                whenDisabled.run();
+              } else {
+                asks.set(false);
+              }
+            });
   }
 }

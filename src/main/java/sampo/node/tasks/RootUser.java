@@ -169,11 +169,10 @@ public final class RootUser {
   private CompletableFuture<Boolean> reset() {
     requireNoComment();
     return setPassword(MEMBER)
-        .thenApply(
-            _ -> {
-              LOGGER.warn("the password of root was reset: remove SAMPO_RESET_ROOT_PASSWORD");
-              return true;
-            });
+        .thenApply(_ -> {
+          LOGGER.warn("the password of root was reset: remove SAMPO_RESET_ROOT_PASSWORD");
+          return true;
+        });
   }
 
   /// Not checked at startup, because the file has no effect once authentication is on.
@@ -208,11 +207,10 @@ public final class RootUser {
         .thenCompose(_ -> grant(roles))
         .thenCompose(_ -> grant(List.of(ROOT)))
         .thenCompose(_ -> auth.enable(AuthEnableRequest.getDefaultInstance(), MEMBER))
-        .thenApply(
-            _ -> {
-              LOGGER.info("authentication is enabled, with the given password for the user root");
-              return true;
-            });
+        .thenApply(_ -> {
+          LOGGER.info("authentication is enabled, with the given password for the user root");
+          return true;
+        });
   }
 
   /// A root with its role has been set up before, so an operator may have run `auth disable`.
@@ -247,12 +245,11 @@ public final class RootUser {
   private static CompletableFuture<Boolean> succeeds(
       CompletableFuture<?> call, EtcdError expected) {
     return call.thenApply(_ -> true)
-        .exceptionallyCompose(
-            failure ->
-                Failures.cause(failure) instanceof EtcdException rejected
-                        && rejected.error() == expected
-                    ? CompletableFuture.completedFuture(false)
-                    : CompletableFuture.failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            Failures.cause(failure) instanceof EtcdException rejected
+                    && rejected.error() == expected
+                ? CompletableFuture.completedFuture(false)
+                : CompletableFuture.failedFuture(failure));
   }
 
   private void ended(@Nullable Throwable failure) {

@@ -166,12 +166,11 @@ public final class Withdrawal {
   private @Nullable Impairment withoutReadIndex(Observation now) {
     var unreached = new HashSet<>(now.voters());
     now.reports()
-        .forEach(
-            (peer, report) -> {
-              if (report.askedNanos() - symptomSince >= 0 && isCurrent(report, now)) {
-                unreached.remove(peer);
-              }
-            });
+        .forEach((peer, report) -> {
+          if (report.askedNanos() - symptomSince >= 0 && isCurrent(report, now)) {
+            unreached.remove(peer);
+          }
+        });
     return now.areQuorum(serving(now, unreached)) ? Impairment.NO_READ_INDEX : null;
   }
 

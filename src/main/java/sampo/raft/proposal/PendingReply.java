@@ -101,17 +101,16 @@ public final class PendingReply<R> extends Pending<R> {
     var reading = whole;
     var _ = whenComplete((_, _) -> reading.cancel(false));
     var _ =
-        reading.whenComplete(
-            (response, failure) -> {
-              if (reading instanceof Delayed<?> read) {
-                addDelay(read.delayNanos());
-              }
-              if (failure == null) {
-                answer(response);
-              } else {
-                completeExceptionally(EtcdError.RESPONSE_LOST.exception());
-              }
-            });
+        reading.whenComplete((response, failure) -> {
+          if (reading instanceof Delayed<?> read) {
+            addDelay(read.delayNanos());
+          }
+          if (failure == null) {
+            answer(response);
+          } else {
+            completeExceptionally(EtcdError.RESPONSE_LOST.exception());
+          }
+        });
   }
 
   /// Completes the reply. A failure goes to the client, and not to the thread that applies

@@ -86,13 +86,12 @@ public final class Elections {
     return context
         .kv()
         .txn(LockRecipe.update(key, revision, value, lease), caller)
-        .thenApply(
-            answer -> {
-              if (!answer.getSucceeded()) {
-                throw EtcdError.ELECTION_NOT_LEADER.exception();
-              }
-              return answer;
-            });
+        .thenApply(answer -> {
+          if (!answer.getSucceeded()) {
+            throw EtcdError.ELECTION_NOT_LEADER.exception();
+          }
+          return answer;
+        });
   }
 
   /// Returns the leader.
@@ -103,16 +102,15 @@ public final class Elections {
         context
             .kv()
             .range(LockRecipe.first(request.getName()), caller)
-            .thenApply(
-                first -> {
-                  if (first.getKvsCount() == 0) {
-                    throw EtcdError.ELECTION_NO_LEADER.exception();
-                  }
-                  return LeaderResponse.newBuilder()
-                      .setHeader(first.getHeader())
-                      .setKv(first.getKvs(0))
-                      .build();
-                }));
+            .thenApply(first -> {
+              if (first.getKvsCount() == 0) {
+                throw EtcdError.ELECTION_NO_LEADER.exception();
+              }
+              return LeaderResponse.newBuilder()
+                  .setHeader(first.getHeader())
+                  .setKv(first.getKvs(0))
+                  .build();
+            }));
   }
 
   /// Streams the current leader and all later leaders and values.

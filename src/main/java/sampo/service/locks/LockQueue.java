@@ -110,17 +110,15 @@ public final class LockQueue {
     var _ = answer.whenComplete((_, _) -> timeouts.remove(timeOut));
     var _ =
         session(lease, caller)
-            .thenAccept(
-                id ->
-                    run(
-                        new QueueCall(context, open, name, id, value, answer, caller),
-                        answer,
-                        response))
-            .exceptionally(
-                failure -> {
-                  answer.completeExceptionally(asUnknown(failure));
-                  return null;
-                });
+            .thenAccept(id ->
+                run(
+                    new QueueCall(context, open, name, id, value, answer, caller),
+                    answer,
+                    response))
+            .exceptionally(failure -> {
+              answer.completeExceptionally(asUnknown(failure));
+              return null;
+            });
     return answer;
   }
 
@@ -130,16 +128,15 @@ public final class LockQueue {
     open.begin(key);
     var _ =
         call.run()
-            .whenComplete(
-                (turn, failure) -> {
-                  if (failure != null) {
-                    answer.completeExceptionally(asUnknown(failure));
-                  } else if (answer.complete(response.apply(turn))) {
-                    open.holds(key, turn.ticket().revision());
-                  }
-                  open.end(key)
-                      .ifPresent(deletion -> withdraw(deletion, call.caller(), WITHDRAW_ATTEMPTS));
-                });
+            .whenComplete((turn, failure) -> {
+              if (failure != null) {
+                answer.completeExceptionally(asUnknown(failure));
+              } else if (answer.complete(response.apply(turn))) {
+                open.holds(key, turn.ticket().revision());
+              }
+              open.end(key)
+                  .ifPresent(deletion -> withdraw(deletion, call.caller(), WITHDRAW_ATTEMPTS));
+            });
   }
 
   /// Deletes a key that no call needs. A proposal can be lost, as when the leader changes, or be
@@ -150,20 +147,19 @@ public final class LockQueue {
         context
             .kv
             .txn(deletion, caller)
-            .whenComplete(
-                (_, failure) -> {
-                  if (attempts > 1
-                      && failure != null
-                      && Failures.cause(failure) instanceof EtcdException rejected) {
-                    Runnable retry = () -> withdraw(deletion, caller, attempts - 1);
-                    if (TIMEOUTS.contains(rejected.error())) {
-                      retry.run();
-                    } else if (rejected.error() == EtcdError.TOO_MANY_REQUESTS) {
-                      var backoff = context.member.limits().requestTimeout();
-                      var _ = context.member.time().schedule(backoff, Runnable::run, retry);
-                    }
-                  }
-                });
+            .whenComplete((_, failure) -> {
+              if (attempts > 1
+                  && failure != null
+                  && Failures.cause(failure) instanceof EtcdException rejected) {
+                Runnable retry = () -> withdraw(deletion, caller, attempts - 1);
+                if (TIMEOUTS.contains(rejected.error())) {
+                  retry.run();
+                } else if (rejected.error() == EtcdError.TOO_MANY_REQUESTS) {
+                  var backoff = context.member.limits().requestTimeout();
+                  var _ = context.member.time().schedule(backoff, Runnable::run, retry);
+                }
+              }
+            });
   }
 
   /// Deletes a key from its queue.
@@ -176,14 +172,13 @@ public final class LockQueue {
   static <R> CompletableFuture<R> answer(CompletionStage<R> work) {
     var answer = new CompletableFuture<R>();
     var _ =
-        work.whenComplete(
-            (result, failure) -> {
-              if (failure == null) {
-                answer.complete(result);
-              } else {
-                answer.completeExceptionally(asUnknown(failure));
-              }
-            });
+        work.whenComplete((result, failure) -> {
+          if (failure == null) {
+            answer.complete(result);
+          } else {
+            answer.completeExceptionally(asUnknown(failure));
+          }
+        });
     return answer;
   }
 

@@ -50,13 +50,12 @@ final class PredecessorWait extends CompletableFuture<Void> {
   void orDeletionOf(ByteString key, long from) {
     caller
         .thread()
-        .execute(
-            () -> {
-              // A watch that ends early only delays the caller until its predecessors are gone.
-              var own = localWatch(() -> complete(null), () -> {});
-              own.start(deletion(key, from));
-              var _ = whenComplete((_, _) -> caller.thread().execute(own::close));
-            });
+        .execute(() -> {
+          // A watch that ends early only delays the caller until its predecessors are gone.
+          var own = localWatch(() -> complete(null), () -> {});
+          own.start(deletion(key, from));
+          var _ = whenComplete((_, _) -> caller.thread().execute(own::close));
+        });
   }
 
   private void readPredecessor() {

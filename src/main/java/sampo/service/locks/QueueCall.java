@@ -43,16 +43,15 @@ record QueueCall(
     return context
         .kv()
         .txn(enter, caller)
-        .thenCompose(
-            entered -> {
-              var ticket = Ticket.of(name, lease, entered);
-              if (ticket.before() == null) {
-                open.created(ticket.key(), ticket.revision());
-              }
-              return open.protects(ticket.key(), ticket.revision())
-                  ? withProtectedKey(ticket)
-                  : withForeignKey(ticket);
-            });
+        .thenCompose(entered -> {
+          var ticket = Ticket.of(name, lease, entered);
+          if (ticket.before() == null) {
+            open.created(ticket.key(), ticket.revision());
+          }
+          return open.protects(ticket.key(), ticket.revision())
+              ? withProtectedKey(ticket)
+              : withForeignKey(ticket);
+        });
   }
 
   private CompletableFuture<Turn> withProtectedKey(Ticket ticket) {
@@ -61,11 +60,10 @@ record QueueCall(
       return awaitTurn(ticket, false);
     }
     return write(update)
-        .thenCompose(
-            _ -> {
-              open.updated(ticket.key(), ticket.revision());
-              return awaitTurn(ticket, false);
-            });
+        .thenCompose(_ -> {
+          open.updated(ticket.key(), ticket.revision());
+          return awaitTurn(ticket, false);
+        });
   }
 
   /// The call that has created the key may be abandoned at another member at any time. This call
@@ -82,10 +80,8 @@ record QueueCall(
 
   private CompletableFuture<Turn> enterAgain() {
     return run()
-        .exceptionallyCompose(
-            failure ->
-                failedFuture(
-                    is(EtcdError.LEASE_NOT_FOUND, failure) ? gone().exception() : failure));
+        .exceptionallyCompose(failure ->
+            failedFuture(is(EtcdError.LEASE_NOT_FOUND, failure) ? gone().exception() : failure));
   }
 
   /// The transaction that gives an existing key the value of this call; null if none is needed.
@@ -103,13 +99,12 @@ record QueueCall(
     return context
         .kv()
         .txn(ifKeyExists, caller)
-        .thenApply(
-            written -> {
-              if (!written.getSucceeded()) {
-                throw gone().exception();
-              }
-              return written.getHeader();
-            });
+        .thenApply(written -> {
+          if (!written.getSucceeded()) {
+            throw gone().exception();
+          }
+          return written.getHeader();
+        });
   }
 
   /// @param watchesKey whether the deletion of the own key ends the wait
@@ -124,14 +119,12 @@ record QueueCall(
     var _ = answer.whenComplete((_, _) -> wait.cancel(false));
     var key = RangeRequest.newBuilder().setKey(ticket.key()).build();
     return wait.thenCompose(_ -> context.kv().range(key, caller))
-        .thenApply(
-            own -> {
-              if (own.getKvsCount() == 0
-                  || own.getKvs(0).getCreateRevision() != ticket.revision()) {
-                throw gone().exception();
-              }
-              return new Turn(ticket, own.getHeader());
-            });
+        .thenApply(own -> {
+          if (own.getKvsCount() == 0 || own.getKvs(0).getCreateRevision() != ticket.revision()) {
+            throw gone().exception();
+          }
+          return new Turn(ticket, own.getHeader());
+        });
   }
 
   /// The error of a call whose key is deleted.

@@ -117,11 +117,10 @@ public final class LargeRead<R> {
 
   private void begin() {
     var _ =
-        result.exceptionally(
-            _ -> {
-              end();
-              return null;
-            });
+        result.exceptionally(_ -> {
+          end();
+          return null;
+        });
     if (claim(Math.min(FIRST_CLAIM_BYTES, memory.claimLimit()))) {
       schedule();
     }

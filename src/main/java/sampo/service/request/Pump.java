@@ -184,12 +184,11 @@ public final class Pump<R> {
     try {
       handOver(from.next());
     } catch (RuntimeException | Error broken) {
-      clientThread.execute(
-          () -> {
-            working = false;
-            fail(broken);
-            close();
-          });
+      clientThread.execute(() -> {
+        working = false;
+        fail(broken);
+        close();
+      });
     }
   }
 
@@ -202,11 +201,10 @@ public final class Pump<R> {
     }
     long bytes = made.stream().mapToLong(size).sum();
     var _ = memory.take(bytes);
-    clientThread.execute(
-        () -> {
-          memory.giveBack(bytes);
-          deliver(made);
-        });
+    clientThread.execute(() -> {
+      memory.giveBack(bytes);
+      deliver(made);
+    });
   }
 
   private void deliver(@Nullable List<R> made) {

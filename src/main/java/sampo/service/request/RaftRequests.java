@@ -216,11 +216,10 @@ public final class RaftRequests {
     var checked = spaceCheck.check(this, request, sender.flow());
     return checked == null
         ? admitted(request, sender)
-        : checked.thenCompose(
-            error ->
-                error.isEmpty()
-                    ? admitted(request, sender)
-                    : CompletableFuture.failedFuture(error.get().exception()));
+        : checked.thenCompose(error ->
+            error.isEmpty()
+                ? admitted(request, sender)
+                : CompletableFuture.failedFuture(error.get().exception()));
   }
 
   private <R> CompletableFuture<R> admitted(Proposal.Builder request, Sender<R> sender) {

@@ -237,22 +237,21 @@ public final class Compactor {
     var _ =
         swept
             .thenComposeAsync(_ -> decide(requests), sources.thread)
-            .whenComplete(
-                (_, failure) -> {
-                  boolean isAskedAgain = calls.getAndSet(0) > 1;
-                  if (failure != null && !hasFailed && !isHarmless(Failures.cause(failure))) {
-                    LOGGER.warn("no automatic compaction: {}", Failures.cause(failure).toString());
-                  }
-                  hasFailed = failure != null;
-                  freed.run();
-                  boolean hasMoved = sources.store.view().compactRevision() > compacted;
-                  if (hasMoved && !isStopped()) {
-                    isFull = false; // the next writes that find it full wait for the archive anew
-                  }
-                  if ((isAskedAgain && failure == null) || (hasMoved && isStopped())) {
-                    run(requests, freed);
-                  }
-                });
+            .whenComplete((_, failure) -> {
+              boolean isAskedAgain = calls.getAndSet(0) > 1;
+              if (failure != null && !hasFailed && !isHarmless(Failures.cause(failure))) {
+                LOGGER.warn("no automatic compaction: {}", Failures.cause(failure).toString());
+              }
+              hasFailed = failure != null;
+              freed.run();
+              boolean hasMoved = sources.store.view().compactRevision() > compacted;
+              if (hasMoved && !isStopped()) {
+                isFull = false; // the next writes that find it full wait for the archive anew
+              }
+              if ((isAskedAgain && failure == null) || (hasMoved && isStopped())) {
+                run(requests, freed);
+              }
+            });
   }
 
   /// Another member or a client may have compacted further meanwhile.

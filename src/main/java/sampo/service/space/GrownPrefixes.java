@@ -69,14 +69,13 @@ final class GrownPrefixes {
   /// @param earlier the sizes of some prefixes, with all of their parents
   GrownPrefixes(ByteString root, Map<ByteString, Long> earlier) {
     this.root = root;
-    earlier.forEach(
-        (prefix, size) -> {
-          var path = below(prefix);
-          if (Runaways.covers(root, prefix) && !path.isEmpty()) {
-            var parent = path.size() == 1 ? root : path.get(path.size() - 2);
-            measured.put(prefix, new Start(new Kind(path.size(), false), parent, size));
-          }
-        });
+    earlier.forEach((prefix, size) -> {
+      var path = below(prefix);
+      if (Runaways.covers(root, prefix) && !path.isEmpty()) {
+        var parent = path.size() == 1 ? root : path.get(path.size() - 2);
+        measured.put(prefix, new Start(new Kind(path.size(), false), parent, size));
+      }
+    });
   }
 
   private List<ByteString> below(ByteString key) {
@@ -142,26 +141,24 @@ final class GrownPrefixes {
     unreviewed = 0;
     var grown = new LinkedHashMap<ByteString, Start>();
     var growths = new HashMap<Kind, List<Long>>();
-    measured.forEach(
-        (prefix, start) -> {
-          long growth = sizes.below.applyAsLong(prefix) - start.size;
-          if (growth > 0) {
-            grown.put(prefix, start);
-            growths.computeIfAbsent(start.kind, _ -> new ArrayList<>()).add(growth);
-          }
-        });
+    measured.forEach((prefix, start) -> {
+      long growth = sizes.below.applyAsLong(prefix) - start.size;
+      if (growth > 0) {
+        grown.put(prefix, start);
+        growths.computeIfAbsent(start.kind, _ -> new ArrayList<>()).add(growth);
+      }
+    });
     if (measured.size() > MAX_MEASURED - MANY) {
       measured.keySet().retainAll(grown.keySet());
     }
     shares.clear();
     growths.forEach((kind, ofKind) -> compare(kind, ofKind, sizes));
     children.clear();
-    grown.forEach(
-        (prefix, start) -> {
-          if (hasGrown(start, sizes.below.applyAsLong(prefix), sizes)) {
-            children.computeIfAbsent(start.parent, _ -> new ArrayList<>()).add(prefix);
-          }
-        });
+    grown.forEach((prefix, start) -> {
+      if (hasGrown(start, sizes.below.applyAsLong(prefix), sizes)) {
+        children.computeIfAbsent(start.parent, _ -> new ArrayList<>()).add(prefix);
+      }
+    });
     names = names(root, 0).filter(name -> !name.isEmpty()).limit(MAX_NAMES).toList();
   }
 

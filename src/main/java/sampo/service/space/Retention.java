@@ -108,11 +108,10 @@ final class Retention {
         && view.compactRevision() < view.revision()
         && now - writtenAt >= LEAST_BETWEEN_WRITES.toNanos()) {
       writtenAt = now;
-      writer.execute(
-          () -> {
-            file.write(header(view) + ages.toText(now));
-            readTimes(view, now);
-          });
+      writer.execute(() -> {
+        file.write(header(view) + ages.toText(now));
+        readTimes(view, now);
+      });
     }
   }
 

@@ -169,13 +169,12 @@ public final class Passwords implements AutoCloseable {
   private <T> CompletableFuture<T> later(Flow flow, BooleanSupplier isAbandoned, Supplier<T> work) {
     var turn = new CompletableFuture<@Nullable Void>();
     var result =
-        turn.thenApply(
-            _ -> {
-              if (isAbandoned.getAsBoolean()) {
-                throw EtcdError.TIMEOUT.exception();
-              }
-              return work.get();
-            });
+        turn.thenApply(_ -> {
+          if (isAbandoned.getAsBoolean()) {
+            throw EtcdError.TIMEOUT.exception();
+          }
+          return work.get();
+        });
     FairQueue.Waiting<CompletableFuture<@Nullable Void>> rejected;
     synchronized (waiting) {
       waiting.add(turn, flow, Priority.BULK, 1, System.nanoTime(), FairQueue.NO_TIMEOUT);

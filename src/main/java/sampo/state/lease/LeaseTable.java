@@ -202,15 +202,14 @@ public final class LeaseTable implements LeaseCheck {
 
   private void restoreIfAbandoned(Batch batch, long id) {
     Lease before = leases.get(id);
-    batch.onAbandon(
-        () -> {
-          if (before == null) {
-            leases.remove(id);
-          } else {
-            leases.put(id, before);
-          }
-          changed.add(id);
-        });
+    batch.onAbandon(() -> {
+      if (before == null) {
+        leases.remove(id);
+      } else {
+        leases.put(id, before);
+      }
+      changed.add(id);
+    });
   }
 
   // -- keys

@@ -57,12 +57,11 @@ public final class Backup {
     var rows = new RestoredRows(into);
     List<byte[]> omitted = without.stream().map(RowKey::table).toList();
     Content content =
-        read(
-            (key, value) -> {
-              if (omitted.stream().noneMatch(table -> startsWith(key, table))) {
-                rows.row(key, value);
-              }
-            });
+        read((key, value) -> {
+          if (omitted.stream().noneMatch(table -> startsWith(key, table))) {
+            rows.row(key, value);
+          }
+        });
     long revision = Math.addExact(content.revision(), bump);
     rows.finish(revision, bump > 0 ? revision : content.compactRevision());
     return content;

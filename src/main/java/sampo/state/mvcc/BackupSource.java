@@ -46,13 +46,12 @@ public final class BackupSource implements AutoCloseable {
   static StoreHead readHead(Backend.Cursor rows) {
     var found = new StoreHead[] {StoreHead.FRESH};
     rows.seek(RowKey.HEAD);
-    rows.visit(
-        (row, value) -> {
-          if (Arrays.equals(row, RowKey.HEAD)) {
-            found[0] = StoreHead.of(value);
-          }
-          return false;
-        });
+    rows.visit((row, value) -> {
+      if (Arrays.equals(row, RowKey.HEAD)) {
+        found[0] = StoreHead.of(value);
+      }
+      return false;
+    });
     return found[0];
   }
 
@@ -110,24 +109,22 @@ public final class BackupSource implements AutoCloseable {
   }
 
   private byte[] header() {
-    return bytes(
-        out -> {
-          out.write(BackupFormat.MAGIC);
-          out.writeInt(BackupFormat.VERSION);
-          out.writeLong(head.revision());
-          out.writeLong(head.compactRevision());
-          out.writeLong(head.appliedIndex());
-          out.writeLong(head.appliedTerm());
-        });
+    return bytes(out -> {
+      out.write(BackupFormat.MAGIC);
+      out.writeInt(BackupFormat.VERSION);
+      out.writeLong(head.revision());
+      out.writeLong(head.compactRevision());
+      out.writeLong(head.appliedIndex());
+      out.writeLong(head.appliedTerm());
+    });
   }
 
   private byte[] end() {
-    return bytes(
-        out -> {
-          out.writeInt(0);
-          out.writeLong(payload.count);
-          out.write(new byte[BackupFormat.padding(length + Integer.BYTES + Long.BYTES)]);
-        });
+    return bytes(out -> {
+      out.writeInt(0);
+      out.writeLong(payload.count);
+      out.write(new byte[BackupFormat.padding(length + Integer.BYTES + Long.BYTES)]);
+    });
   }
 
   /// Collects rows until a frame is full.
@@ -168,12 +165,11 @@ public final class BackupSource implements AutoCloseable {
       bytes.reset();
       var crc = new CRC32C();
       crc.update(rows);
-      return bytes(
-          frame -> {
-            frame.writeInt(rows.length);
-            frame.writeInt((int) crc.getValue());
-            frame.write(rows);
-          });
+      return bytes(frame -> {
+        frame.writeInt(rows.length);
+        frame.writeInt((int) crc.getValue());
+        frame.write(rows);
+      });
     }
   }
 

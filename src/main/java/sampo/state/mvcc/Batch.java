@@ -156,13 +156,12 @@ public final class Batch {
   /// a missing key.
   public PutResponse put(PutRequest request) {
     return responded(
-        writer.propose(
-            () -> {
-              if (request.getLease() != 0 && !leases.exists(request.getLease())) {
-                throw EtcdError.LEASE_NOT_FOUND.exception();
-              }
-              return runPut(request);
-            }));
+        writer.propose(() -> {
+          if (request.getLease() != 0 && !leases.exists(request.getLease())) {
+            throw EtcdError.LEASE_NOT_FOUND.exception();
+          }
+          return runPut(request);
+        }));
   }
 
   /// Deletes the keys of a range in one revision. If there are none, there is no new revision.
@@ -170,21 +169,19 @@ public final class Batch {
   /// Fails with READS_TOO_MUCH.
   public DeleteRangeResponse deleteRange(DeleteRangeRequest request) {
     return responded(
-        writer.propose(
-            () -> {
-              new ReadLimit().respond(writer, request);
-              return runDelete(request);
-            }));
+        writer.propose(() -> {
+          new ReadLimit().respond(writer, request);
+          return runDelete(request);
+        }));
   }
 
   /// Deletes existing keys in one revision, in the given order. If there are none, there is no new
   /// revision.
   public void deleteKeys(Collection<ByteString> keys) {
-    writer.propose(
-        () -> {
-          writer.delete(keys);
-          return keys;
-        });
+    writer.propose(() -> {
+      writer.delete(keys);
+      return keys;
+    });
   }
 
   /// Executes a transaction. All its writes have the same revision; without writes there is no new
@@ -194,15 +191,14 @@ public final class Batch {
   /// ranges, and with READS_TOO_MUCH.
   public TxnResponse txn(TxnRequest request) {
     return responded(
-        writer.propose(
-            () -> {
-              ReadLimit limit = new ReadLimit();
-              TxnPlan plan = TxnPlan.of(writer, request, limit);
-              plan.check(writer, leases);
-              limit.respond(writer, plan);
-              TxnResponse.Builder response = new TxnRun(this::runOperation).run(plan);
-              return response.setHeader(RangeRead.header(writer.revision())).build();
-            }));
+        writer.propose(() -> {
+          ReadLimit limit = new ReadLimit();
+          TxnPlan plan = TxnPlan.of(writer, request, limit);
+          plan.check(writer, leases);
+          limit.respond(writer, plan);
+          TxnResponse.Builder response = new TxnRun(this::runOperation).run(plan);
+          return response.setHeader(RangeRead.header(writer.revision())).build();
+        }));
   }
 
   /// Returns the response, if all its pairs could be read.

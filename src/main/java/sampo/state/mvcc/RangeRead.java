@@ -46,9 +46,8 @@ final class RangeRead {
     }
     boolean noValue = request.getKeysOnly() && !range.sortsByValue();
     range.detach();
-    range.forEachRead(
-        (key, keyRevision) ->
-            limit.read(filtered ? 1 : 0, noValue ? key.length : keyRevision.bytes()));
+    range.forEachRead((key, keyRevision) ->
+        limit.read(filtered ? 1 : 0, noValue ? key.length : keyRevision.bytes()));
   }
 
   static ResponseHeader header(long revision) {

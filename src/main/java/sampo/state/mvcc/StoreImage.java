@@ -75,12 +75,11 @@ public final class StoreImage implements AutoCloseable {
   public boolean visit(Backend.Visitor visitor) {
     var ended = new boolean[1];
     boolean more =
-        rows.visit(
-            (row, value) -> {
-              ended[0] = !isInPart(row);
-              return !ended[0]
-                  && visitor.visit(Arrays.copyOfRange(row, part.length, row.length), value);
-            });
+        rows.visit((row, value) -> {
+          ended[0] = !isInPart(row);
+          return !ended[0]
+              && visitor.visit(Arrays.copyOfRange(row, part.length, row.length), value);
+        });
     return more && !ended[0];
   }
 

@@ -275,12 +275,10 @@ public final class StoreTail {
     public boolean visit(Backend.Visitor visitor) {
       int length = prefix.length;
       var ended = new boolean[1];
-      return rows.visit(
-              (row, value) -> {
-                ended[0] = row.length < length || !Arrays.equals(row, 0, length, prefix, 0, length);
-                return !ended[0]
-                    && visitor.visit(Arrays.copyOfRange(row, length, row.length), value);
-              })
+      return rows.visit((row, value) -> {
+        ended[0] = row.length < length || !Arrays.equals(row, 0, length, prefix, 0, length);
+        return !ended[0] && visitor.visit(Arrays.copyOfRange(row, length, row.length), value);
+      })
           && !ended[0];
     }
 

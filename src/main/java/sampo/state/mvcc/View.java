@@ -130,10 +130,8 @@ public final class View {
     }
 
     public static Query<RangeResponse> of(RangeRequest request) {
-      return new Query<>(
-          (state, close) ->
-              new StoreRead<>(
-                  List.of(RangeRead.select(state, request, state)), List::getFirst, close));
+      return new Query<>((state, close) ->
+          new StoreRead<>(List.of(RangeRead.select(state, request, state)), List::getFirst, close));
     }
 
     public static Query<TxnResponse> of(TxnRequest request) {
@@ -281,12 +279,11 @@ public final class View {
     crc.update(ByteBuffer.allocate(Integer.BYTES).putInt(keys.hash()).flip());
     try (Backend.Cursor rows = store.cursor()) {
       rows.seek(RowKey.FIRST_TABLE);
-      rows.visit(
-          (row, value) -> {
-            crc.update(row);
-            crc.update(value);
-            return true;
-          });
+      rows.visit((row, value) -> {
+        crc.update(row);
+        crc.update(value);
+        return true;
+      });
     }
     return (int) crc.getValue();
   }

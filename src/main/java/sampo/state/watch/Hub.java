@@ -241,17 +241,16 @@ public final class Hub {
   /// @param most the maximum number
   public synchronized List<Watched> farthestBehind(int most) {
     var farthest = new PriorityQueue<>(Comparator.comparingLong(Watched::behind));
-    watchers.forEach(
-        watcher -> {
-          long behind = backlog(watcher.stream.lag());
-          if (farthest.size() < most || behind > farthest.element().behind) {
-            farthest.add(
-                new Watched(watcher.stream.client(), watcher.stream.user(), watcher.keys, behind));
-          }
-          if (farthest.size() > most) {
-            farthest.remove();
-          }
-        });
+    watchers.forEach(watcher -> {
+      long behind = backlog(watcher.stream.lag());
+      if (farthest.size() < most || behind > farthest.element().behind) {
+        farthest.add(
+            new Watched(watcher.stream.client(), watcher.stream.user(), watcher.keys, behind));
+      }
+      if (farthest.size() > most) {
+        farthest.remove();
+      }
+    });
     return farthest.stream().sorted(Comparator.comparingLong(Watched::behind).reversed()).toList();
   }
 

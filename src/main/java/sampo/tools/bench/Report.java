@@ -86,11 +86,8 @@ public record Report(
   public String json() {
     String failed =
         failures.entrySet().stream()
-            .map(
-                e ->
-                    new JsonPrimitive(e.getKey().replaceAll("\\p{Cntrl}", " "))
-                        + ":"
-                        + e.getValue())
+            .map(e ->
+                new JsonPrimitive(e.getKey().replaceAll("\\p{Cntrl}", " ")) + ":" + e.getValue())
             .collect(Collectors.joining(",", "{", "}"));
     return String.format(
         Locale.ROOT,

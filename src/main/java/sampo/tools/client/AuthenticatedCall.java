@@ -71,14 +71,13 @@ final class AuthenticatedCall<ReqT, RespT> extends ClientCall<ReqT, RespT> {
     var _ =
         login
             .token(channel, options.getDeadline())
-            .whenComplete(
-                (token, failure) -> {
-                  if (failure == null) {
-                    send(token);
-                  } else {
-                    end(Status.fromThrowable(failure));
-                  }
-                });
+            .whenComplete((token, failure) -> {
+              if (failure == null) {
+                send(token);
+              } else {
+                end(Status.fromThrowable(failure));
+              }
+            });
   }
 
   private synchronized void send(Optional<String> token) {

@@ -177,7 +177,7 @@ public final class Connection implements AutoCloseable {
           ClientCalls.blockingServerStreamingCall(
               channel(endpoint), method, CallOptions.DEFAULT, request);
       try {
-        boolean unused = responses.hasNext();
+        var _ = responses.hasNext();
         return responses;
       } catch (StatusRuntimeException e) {
         if (!neverReached(e)) {

@@ -186,11 +186,10 @@ public final class Copy implements AutoCloseable {
   private long pass(String work) {
     boolean _ = history.takeLostKeys();
     needsPass = false;
-    return keys.pass(
-        done -> {
-          listener.onProgress(work, done);
-          tick();
-        });
+    return keys.pass(done -> {
+      listener.onProgress(work, done);
+      tick();
+    });
   }
 
   /// Applies the changes of the source, until `isOver`.

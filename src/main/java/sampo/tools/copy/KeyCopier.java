@@ -137,13 +137,12 @@ final class KeyCopier implements AutoCloseable {
   ///
   /// @return as [#catchUp]
   boolean poll(Duration timeout) {
-    return applying(
-        () -> {
-          boolean hasMore = feed().poll(timeout, this::apply) != null;
-          for (int i = 0; hasMore && i < TargetWriter.MAX_KEYS && !feed().isEmpty(); i++) {
-            hasMore = feed().poll(Duration.ZERO, this::apply) != null;
-          }
-        });
+    return applying(() -> {
+      boolean hasMore = feed().poll(timeout, this::apply) != null;
+      for (int i = 0; hasMore && i < TargetWriter.MAX_KEYS && !feed().isEmpty(); i++) {
+        hasMore = feed().poll(Duration.ZERO, this::apply) != null;
+      }
+    });
   }
 
   private boolean applying(Runnable read) {

@@ -95,13 +95,12 @@ final class Leases {
     } else if (!ledger.isComplete()) {
       // Release 0.2.0 has recorded no leases, and has left one for the marker of each run.
       var originals = ids(source);
-      found.forEach(
-          (id, lease) -> {
-            boolean wasOfMarker = lease.getGrantedTTL() == ImportMarker.TTL.toSeconds();
-            if (originals.contains(id) || lease.getKeysCount() > 0 || (continues && wasOfMarker)) {
-              adopt(lease);
-            }
-          });
+      found.forEach((id, lease) -> {
+        boolean wasOfMarker = lease.getGrantedTTL() == ImportMarker.TTL.toSeconds();
+        if (originals.contains(id) || lease.getKeysCount() > 0 || (continues && wasOfMarker)) {
+          adopt(lease);
+        }
+      });
     }
     check(present);
     requireGrantedTtls(found);
@@ -126,13 +125,12 @@ final class Leases {
   }
 
   private void requireGrantedTtls(Map<Long, LeaseTimeToLiveResponse> found) {
-    found.forEach(
-        (id, lease) -> {
-          var entry = ledger.leases().get(id);
-          if (entry != null && entry.granted() != lease.getGrantedTTL()) {
-            throw CopyFailed.conflict("granted " + Names.lease(id));
-          }
-        });
+    found.forEach((id, lease) -> {
+      var entry = ledger.leases().get(id);
+      if (entry != null && entry.granted() != lease.getGrantedTTL()) {
+        throw CopyFailed.conflict("granted " + Names.lease(id));
+      }
+    });
   }
 
   /// Removes the entries of leases that have ended at the target.
@@ -250,14 +248,13 @@ final class Leases {
   private void grantPending(List<Long> ids) {
     long now = System.currentTimeMillis();
     var granted = concurrently(ids, id -> target.grant(id, entry(id).ttl()));
-    granted.forEach(
-        (id, ttl) -> {
-          // A lease that exists already is taken for the result of a lost response. The comparison
-          // of granted TTLs finds out if it is another client's.
-          long wanted = entry(id).ttl();
-          long actual = ttl == 0 ? wanted : ttl;
-          ledger.setLease(id, new Lease(wanted, actual, now + 1000 * actual));
-        });
+    granted.forEach((id, ttl) -> {
+      // A lease that exists already is taken for the result of a lost response. The comparison
+      // of granted TTLs finds out if it is another client's.
+      long wanted = entry(id).ttl();
+      long actual = ttl == 0 ? wanted : ttl;
+      ledger.setLease(id, new Lease(wanted, actual, now + 1000 * actual));
+    });
     writer.saveLedger();
   }
 
@@ -327,14 +324,13 @@ final class Leases {
     long now = System.currentTimeMillis();
     List<Long> ended = new ArrayList<>();
     concurrently(ids, target::renew)
-        .forEach(
-            (id, isRenewed) -> {
-              if (isRenewed) {
-                ledger.setLease(id, entry(id).withDeadline(now + 1000 * entry(id).granted()));
-              } else {
-                ended.add(id);
-              }
-            });
+        .forEach((id, isRenewed) -> {
+          if (isRenewed) {
+            ledger.setLease(id, entry(id).withDeadline(now + 1000 * entry(id).granted()));
+          } else {
+            ended.add(id);
+          }
+        });
     // An expired lease exists until the leader has revoked it.
     var _ = concurrently(ended, target::revoke);
     forget(ended);

@@ -39,11 +39,10 @@ final class OwnRevisions {
     json.addProperty("base", base);
     json.addProperty("last", last);
     var all = new JsonArray();
-    gaps.forEach(
-        (from, to) -> {
-          all.add(from);
-          all.add(to);
-        });
+    gaps.forEach((from, to) -> {
+      all.add(from);
+      all.add(to);
+    });
     json.add("gaps", all);
   }
 

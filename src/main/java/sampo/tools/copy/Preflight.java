@@ -32,12 +32,11 @@ record Preflight(ImportMarker marker, boolean continues, KeyValue found, long re
     }
     new PageReader(target, false)
         .scan(Ledger.PREFIX, KeyRange.endOfPrefix(Ledger.PREFIX))
-        .forEachRemaining(
-            entry -> {
-              if (entry.getLease() == found.getLease()) {
-                old.ledger().load(entry);
-              }
-            });
+        .forEachRemaining(entry -> {
+          if (entry.getLease() == found.getLease()) {
+            old.ledger().load(entry);
+          }
+        });
     var marker = new ImportMarker(cluster, endpoints, old.own(), old.ledger());
     return new Preflight(marker, true, found, revision);
   }

@@ -52,12 +52,11 @@ final class Clients {
     }
     all.keySet().stream()
         .filter(name -> !users.containsKey(name))
-        .forEach(
-            name ->
-                warnings.add(
-                    "%s was missing, and has a new key: its application needs all its files. If"
-                        + " that is retired, delete the directory, and its line in %s.",
-                    files.path("clients/" + name), files.path(LIST)));
+        .forEach(name ->
+            warnings.add(
+                "%s was missing, and has a new key: its application needs all its files. If"
+                    + " that is retired, delete the directory, and its line in %s.",
+                files.path("clients/" + name), files.path(LIST)));
     return all;
   }
 
@@ -83,11 +82,10 @@ final class Clients {
     if (files.has("clients")) {
       try (var all = Files.list(files.path("clients"))) {
         all.filter(one -> Files.exists(one.resolve("cert.pem")))
-            .forEach(
-                one ->
-                    users.put(
-                        one.getFileName().toString(),
-                        ClientContext.commonName(one.resolve("cert.pem"))));
+            .forEach(one ->
+                users.put(
+                    one.getFileName().toString(),
+                    ClientContext.commonName(one.resolve("cert.pem"))));
       }
     }
     return users;

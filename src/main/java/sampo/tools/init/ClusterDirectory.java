@@ -306,11 +306,10 @@ public final class ClusterDirectory {
     if (!machines.stream().allMatch(Machine::isLoopback)) {
       machines.stream()
           .filter(Machine::isLoopback)
-          .forEach(
-              one ->
-                  warnings.add(
-                      "The other machines cannot reach %s. Change its host in %s.",
-                      one, files.path(MACHINES)));
+          .forEach(one ->
+              warnings.add(
+                  "The other machines cannot reach %s. Change its host in %s.",
+                  one, files.path(MACHINES)));
     }
     secrets.warnOfMissing();
     for (String line : files.lines(VARIABLES, one -> one)) {

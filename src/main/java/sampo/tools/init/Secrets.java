@@ -134,9 +134,8 @@ final class Secrets {
     NAMES.stream()
         .map(secret -> "admin/" + secret)
         .filter(original -> !files.has(original))
-        .forEach(
-            original ->
-                warnings.add(
-                    "%s is missing: copy it from /etc/sampo of a member.", files.path(original)));
+        .forEach(original ->
+            warnings.add(
+                "%s is missing: copy it from /etc/sampo of a member.", files.path(original)));
   }
 }

@@ -140,11 +140,10 @@ final class Verification {
     }
     var lost =
         shared.keySet().stream()
-            .filter(
-                flag ->
-                    !own.containsKey(flag)
-                        || (Boolean.TRUE.equals(shared.get(flag))
-                            && Boolean.FALSE.equals(own.get(flag))))
+            .filter(flag ->
+                !own.containsKey(flag)
+                    || (Boolean.TRUE.equals(shared.get(flag))
+                        && Boolean.FALSE.equals(own.get(flag))))
             .toList();
     if (!lost.isEmpty()) {
       warnings.add(
@@ -154,10 +153,8 @@ final class Verification {
     }
     COMMON.stream()
         .filter(flag -> !Objects.equals(own.get(flag), shared.get(flag)))
-        .forEach(
-            flag ->
-                warnings.add(
-                    "%s has its own %s, which the other members do not expect.", file, flag));
+        .forEach(flag ->
+            warnings.add("%s has its own %s, which the other members do not expect.", file, flag));
     var endpoint = member.generated().settings().advertiseClientUrls().getFirst();
     if (member.read().settings().listenClientUrls().stream()
         .noneMatch(url -> serves(url, endpoint, member.machine()))) {

@@ -1,5 +1,6 @@
 package sampo.tools.probe;
 
+import com.google.errorprone.annotations.FormatMethod;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -55,18 +56,17 @@ public final class FindingsReport {
   public String json() {
     String kinds =
         Stream.of(Kind.values())
-            .map(
-                kind -> {
-                  Histogram micros = micros(kind);
-                  return String.format(
-                      Locale.ROOT,
-                      "\"%s\":{\"ok\":%d,\"failed\":%d,\"p50_ms\":%.3f,\"p99_ms\":%.3f}",
-                      kind,
-                      micros.getTotalCount(),
-                      failed(kind),
-                      micros.getValueAtPercentile(50) / 1000.0,
-                      micros.getValueAtPercentile(99) / 1000.0);
-                })
+            .map(kind -> {
+              Histogram micros = micros(kind);
+              return String.format(
+                  Locale.ROOT,
+                  "\"%s\":{\"ok\":%d,\"failed\":%d,\"p50_ms\":%.3f,\"p99_ms\":%.3f}",
+                  kind,
+                  micros.getTotalCount(),
+                  failed(kind),
+                  micros.getValueAtPercentile(50) / 1000.0,
+                  micros.getValueAtPercentile(99) / 1000.0);
+            })
             .collect(Collectors.joining(",", "{", "}"));
     return String.format(
         Locale.ROOT,
@@ -136,10 +136,9 @@ public final class FindingsReport {
     Histogram micros = new Histogram(LONGEST_MICROS, SIGNIFICANT_DIGITS);
     calls(kind)
         .filter(Call::succeeded)
-        .forEach(
-            call ->
-                micros.recordValue(
-                    Math.min(TimeUnit.NANOSECONDS.toMicros(call.nanos()), LONGEST_MICROS)));
+        .forEach(call ->
+            micros.recordValue(
+                Math.min(TimeUnit.NANOSECONDS.toMicros(call.nanos()), LONGEST_MICROS)));
     return micros;
   }
 
@@ -250,6 +249,7 @@ public final class FindingsReport {
     return lines.stream().map(line -> "\n  " + line).collect(Collectors.joining());
   }
 
+  @FormatMethod
   private static void line(StringBuilder text, String format, Object... values) {
     text.append(String.format(Locale.ROOT, format, values)).append('\n');
   }

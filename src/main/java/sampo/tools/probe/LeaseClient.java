@@ -216,11 +216,10 @@ final class LeaseClient implements Runnable {
     if (response.isEmpty()) {
       keepAlives
           .end()
-          .ifPresent(
-              end ->
-                  lease
-                      .operations()
-                      .add(new LeaseOperation.StreamClosed(sent, end.getCode().toString())));
+          .ifPresent(end ->
+              lease
+                  .operations()
+                  .add(new LeaseOperation.StreamClosed(sent, end.getCode().toString())));
       changeMember();
       return true;
     }

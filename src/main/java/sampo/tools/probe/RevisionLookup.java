@@ -46,13 +46,12 @@ final class RevisionLookup {
     eventHistory
         .at(revision)
         .filter(event -> event.getKv().getKey().startsWith(keys.first()))
-        .forEach(
-            event ->
-                changes.put(
-                    event.getKv().getKey(),
-                    event.getType() == Event.EventType.PUT
-                        ? event.getKv()
-                        : KeyValue.getDefaultInstance()));
+        .forEach(event ->
+            changes.put(
+                event.getKv().getKey(),
+                event.getType() == Event.EventType.PUT
+                    ? event.getKv()
+                    : KeyValue.getDefaultInstance()));
     return changes;
   }
 
@@ -89,12 +88,11 @@ final class RevisionLookup {
   private static Map<ByteString, KeyValue> changes(
       Map<ByteString, KeyValue> before, Map<ByteString, KeyValue> after) {
     var changes = new TreeMap<ByteString, KeyValue>(ByteString.unsignedLexicographicalComparator());
-    after.forEach(
-        (key, pair) -> {
-          if (!pair.equals(before.get(key))) {
-            changes.put(key, pair);
-          }
-        });
+    after.forEach((key, pair) -> {
+      if (!pair.equals(before.get(key))) {
+        changes.put(key, pair);
+      }
+    });
     before.keySet().stream()
         .filter(key -> !after.containsKey(key))
         .forEach(key -> changes.put(key, KeyValue.getDefaultInstance()));

@@ -129,14 +129,11 @@ final class SideChecker {
     var seen = new HashMap<Long, Long>();
     transcripts.stream()
         .flatMap(StreamTranscript::received)
-        .forEach(
-            received ->
-                received.response().getEventsList().stream()
-                    .filter(event -> event.getType() == Event.EventType.DELETE)
-                    .forEach(
-                        event ->
-                            seen.merge(
-                                event.getKv().getModRevision(), received.nanos(), Math::min)));
+        .forEach(received ->
+            received.response().getEventsList().stream()
+                .filter(event -> event.getType() == Event.EventType.DELETE)
+                .forEach(event ->
+                    seen.merge(event.getKv().getModRevision(), received.nanos(), Math::min)));
     return seen;
   }
 

@@ -50,10 +50,9 @@ record ResponseFacts(long revision, boolean wrote, List<KeyValue> pairs) {
 
   private static boolean readsOldRevision(TxnRequest txn) {
     return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
-        .anyMatch(
-            operation ->
-                operation.getRequestRange().getRevision() > 0
-                    || readsOldRevision(operation.getRequestTxn()));
+        .anyMatch(operation ->
+            operation.getRequestRange().getRevision() > 0
+                || readsOldRevision(operation.getRequestTxn()));
   }
 
   private static boolean wrote(Message response) {

@@ -78,10 +78,9 @@ final class UnknownWrites {
     }
     findWriter(changes)
         .filter(writer -> !responses.containsKey(writer))
-        .ifPresent(
-            writer ->
-                response(writer.request(), revision)
-                    .ifPresent(response -> responses.put(writer, withResponse(writer, response))));
+        .ifPresent(writer ->
+            response(writer.request(), revision)
+                .ifPresent(response -> responses.put(writer, withResponse(writer, response))));
   }
 
   private Optional<Operation> findWriter(Map<ByteString, KeyValue> changes) {

@@ -79,12 +79,11 @@ public final class Application {
   private static void writeAndWatch(SampoClient client, String key) throws Exception {
     var connected = new CompletableFuture<Void>();
     var changed = new CompletableFuture<String>();
-    client.watchConnection(
-        state -> {
-          if (state instanceof ConnectionState.Connected) {
-            connected.complete(null);
-          }
-        });
+    client.watchConnection(state -> {
+      if (state instanceof ConnectionState.Connected) {
+        connected.complete(null);
+      }
+    });
     var watch =
         client.watch(
             key,

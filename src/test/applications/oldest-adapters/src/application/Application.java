@@ -17,17 +17,15 @@ public final class Application {
   private Application() {}
 
   private static Behavior<String> reading(CompletableFuture<String> adapter) {
-    return Behaviors.setup(
-        context -> {
-          var reads = context.messageAdapter(Store.GetReply.class, reply -> "reads");
-          context.messageAdapter(Store.SubscriptionEvent.class, event -> "subscriptions");
-          SampoStore.get(context.getSystem()).ref().tell(new Store.Get("", reads));
-          return Behaviors.receiveMessage(
-              name -> {
-                adapter.complete(name);
-                return Behaviors.same();
-              });
-        });
+    return Behaviors.setup(context -> {
+      var reads = context.messageAdapter(Store.GetReply.class, reply -> "reads");
+      context.messageAdapter(Store.SubscriptionEvent.class, event -> "subscriptions");
+      SampoStore.get(context.getSystem()).ref().tell(new Store.Get("", reads));
+      return Behaviors.receiveMessage(name -> {
+        adapter.complete(name);
+        return Behaviors.same();
+      });
+    });
   }
 
   public static void main(String[] arguments) throws Exception {

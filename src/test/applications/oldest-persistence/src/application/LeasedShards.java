@@ -68,11 +68,10 @@ final class LeasedShards {
   private static void join(ActorSystem<Void> node, ActorSystem<Void> seed) {
     Cluster.get(node).join(seed.address());
     var cart =
-        Behaviors.<Where>receiveMessage(
-            where -> {
-              where.replyTo().tell(node.address().toString());
-              return Behaviors.same();
-            });
+        Behaviors.<Where>receiveMessage(where -> {
+          where.replyTo().tell(node.address().toString());
+          return Behaviors.same();
+        });
     ClusterSharding.get(node).init(Entity.of(CART, entity -> cart));
   }
 

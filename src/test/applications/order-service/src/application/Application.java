@@ -69,13 +69,12 @@ public final class Application {
     var complaints = new CopyOnWriteArrayList<String>();
     Logger.getLogger("")
         .getHandlers()[0]
-        .setFilter(
-            line -> {
-              if (isComplaint(line)) {
-                complaints.add(line.getMessage() + " (" + line.getThrown() + ")");
-              }
-              return false;
-            });
+        .setFilter(line -> {
+          if (isComplaint(line)) {
+            complaints.add(line.getMessage() + " (" + line.getThrown() + ")");
+          }
+          return false;
+        });
     return complaints;
   }
 
@@ -121,10 +120,9 @@ public final class Application {
     await(limits.put("b", 3L));
     check(
         await(changes).stream()
-            .anyMatch(
-                change ->
-                    change instanceof Change.Interrupted<?, ?> interrupted
-                        && interrupted.cause() instanceof MalformedPair),
+            .anyMatch(change ->
+                change instanceof Change.Interrupted<?, ?> interrupted
+                    && interrupted.cause() instanceof MalformedPair),
         "a watch that goes on after a malformed value");
   }
 
@@ -149,11 +147,10 @@ public final class Application {
     cluster.manager().tell(Join.create(cluster.selfMember().address()));
     var started = new CompletableFuture<Boolean>();
     Behavior<String> billing =
-        Behaviors.setup(
-            context -> {
-              started.complete(true);
-              return Behaviors.empty();
-            });
+        Behaviors.setup(context -> {
+          started.complete(true);
+          return Behaviors.empty();
+        });
     ClusterSingleton.get(system).init(SingletonActor.of(billing, "billing"));
     await(started);
     var leases = await(client.transaction().getAll("pekko/leases/" + system.name()).run());

@@ -86,19 +86,18 @@ public final class Node {
   }
 
   private Behavior<String> remembered(String id) {
-    return Behaviors.setup(
-        _ -> {
-          remembered.add(id);
-          return Behaviors.receive(String.class)
-              .onSignal(
-                  PostStop.class,
-                  _ -> {
-                    remembered.remove(id);
-                    return Behaviors.same();
-                  })
-              .onAnyMessage(_ -> Behaviors.same())
-              .build();
-        });
+    return Behaviors.setup(_ -> {
+      remembered.add(id);
+      return Behaviors.receive(String.class)
+          .onSignal(
+              PostStop.class,
+              _ -> {
+                remembered.remove(id);
+                return Behaviors.same();
+              })
+          .onAnyMessage(_ -> Behaviors.same())
+          .build();
+    });
   }
 
   private CompletionStage<Long> increment(String id, Duration timeout) {

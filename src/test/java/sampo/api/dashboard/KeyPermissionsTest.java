@@ -220,17 +220,16 @@ final class KeyPermissionsTest {
         .filter(chosen)
         .forEach(key -> isPut.put(key, random.nextInt(3) > 0));
     var txn = TxnRequest.newBuilder();
-    isPut.forEach(
-        (key, put) -> {
-          if (put) {
-            keys.add(key);
-            var value = bytes(key(random, 20));
-            txn.addSuccessBuilder().getRequestPutBuilder().setKey(bytes(key)).setValue(value);
-          } else {
-            keys.remove(key);
-            txn.addSuccessBuilder().getRequestDeleteRangeBuilder().setKey(bytes(key));
-          }
-        });
+    isPut.forEach((key, put) -> {
+      if (put) {
+        keys.add(key);
+        var value = bytes(key(random, 20));
+        txn.addSuccessBuilder().getRequestPutBuilder().setKey(bytes(key)).setValue(value);
+      } else {
+        keys.remove(key);
+        txn.addSuccessBuilder().getRequestDeleteRangeBuilder().setKey(bytes(key));
+      }
+    });
     var _ = kv.txn(txn.build());
   }
 

@@ -62,13 +62,12 @@ final class UndoRequestsTest {
       auth.userGrantRole(AuthUserGrantRoleRequest.newBuilder().setUser(name).setRole(name).build());
     }
     Map.of("ann/", Permission.Type.READWRITE, "read/", Permission.Type.READ)
-        .forEach(
-            (prefix, type) -> {
-              var grant = AuthRoleGrantPermissionRequest.newBuilder().setName("ann");
-              grant.getPermBuilder().setKey(Bytes.of(prefix)).setRangeEnd(end(prefix));
-              grant.getPermBuilder().setPermType(type);
-              auth.roleGrantPermission(grant.build());
-            });
+        .forEach((prefix, type) -> {
+          var grant = AuthRoleGrantPermissionRequest.newBuilder().setName("ann");
+          grant.getPermBuilder().setKey(Bytes.of(prefix)).setRangeEnd(end(prefix));
+          grant.getPermBuilder().setPermType(type);
+          auth.roleGrantPermission(grant.build());
+        });
     auth.authEnable(AuthEnableRequest.getDefaultInstance());
     for (var name : users) {
       var login = AuthenticateRequest.newBuilder().setName(name).setPassword(name).build();
@@ -187,11 +186,10 @@ final class UndoRequestsTest {
             "older than the recorded times",
             "yesterday",
             "is not a time")
-        .forEach(
-            (to, message) -> {
-              wish.addProperty("to", to);
-              assertThat(error("moment", wish)).contains(message);
-            });
+        .forEach((to, message) -> {
+          wish.addProperty("to", to);
+          assertThat(error("moment", wish)).contains(message);
+        });
   }
 
   /// The body of the requests, with the revisions that the member has found.

@@ -181,15 +181,14 @@ final class GatewayFixture implements AutoCloseable {
       var chunk =
           SnapshotResponse.newBuilder().setBlob(ByteString.copyFrom(new byte[CHUNK_BYTES])).build();
       var call = (ServerCallStreamObserver<SnapshotResponse>) responses;
-      call.setOnReadyHandler(
-          () -> {
-            while (call.isReady() && chunksSent.get() < CHUNKS) {
-              call.onNext(chunk);
-              if (chunksSent.incrementAndGet() == CHUNKS) {
-                call.onCompleted();
-              }
-            }
-          });
+      call.setOnReadyHandler(() -> {
+        while (call.isReady() && chunksSent.get() < CHUNKS) {
+          call.onNext(chunk);
+          if (chunksSent.incrementAndGet() == CHUNKS) {
+            call.onCompleted();
+          }
+        }
+      });
     }
   }
 }

@@ -181,12 +181,11 @@ final class GatewayTest {
     Awaitility.await().until(() -> port.member().heldMessages() > 0);
     waiting.cancel(true);
     Awaitility.await()
-        .until(
-            () ->
-                port.scrape()
-                    .contains(
-                        "grpc_server_handled_total{grpc_code=\"Canceled\",grpc_method=\"Range\","
-                            + "grpc_service=\"etcdserverpb.KV\",grpc_type=\"unary\"} 1"));
+        .until(() ->
+            port.scrape()
+                .contains(
+                    "grpc_server_handled_total{grpc_code=\"Canceled\",grpc_method=\"Range\","
+                        + "grpc_service=\"etcdserverpb.KV\",grpc_type=\"unary\"} 1"));
   }
 
   @Test

@@ -233,17 +233,16 @@ final class StreamsTest {
     var refused = "POST /v3/kv/nothing HTTP/1.1\r\nHost: x\r\nContent-Length: 0\r\n\r\n";
     var sent = new AtomicInteger();
     var sender =
-        Thread.startVirtualThread(
-            () -> {
-              try {
-                while (sent.get() < 1_000_000) {
-                  send(refused.repeat(100));
-                  sent.addAndGet(100);
-                }
-              } catch (IOException closed) {
-                return;
-              }
-            });
+        Thread.startVirtualThread(() -> {
+          try {
+            while (sent.get() < 1_000_000) {
+              send(refused.repeat(100));
+              sent.addAndGet(100);
+            }
+          } catch (IOException closed) {
+            return;
+          }
+        });
     var seen = new AtomicInteger(-1);
     Awaitility.await()
         .pollInterval(Duration.ofMillis(300))

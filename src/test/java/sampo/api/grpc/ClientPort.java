@@ -283,12 +283,11 @@ public final class ClientPort implements AutoCloseable {
     var received = new FutureTask<>(socket.getInputStream()::readAllBytes);
     Thread.startVirtualThread(received);
     Awaitility.await()
-        .until(
-            () -> {
-              awaitSentBytes();
-              member.time().jump(TIMEOUT);
-              return received.isDone();
-            });
+        .until(() -> {
+          awaitSentBytes();
+          member.time().jump(TIMEOUT);
+          return received.isDone();
+        });
     return received.get();
   }
 

@@ -46,11 +46,10 @@ public final class DirectCalls implements AutoCloseable {
     methods =
         GrpcServices.of(rows.toList(), context).stream()
             .flatMap(service -> service.getMethods().stream())
-            .sorted(
-                (a, b) ->
-                    a.getMethodDescriptor()
-                        .getFullMethodName()
-                        .compareTo(b.getMethodDescriptor().getFullMethodName()))
+            .sorted((a, b) ->
+                a.getMethodDescriptor()
+                    .getFullMethodName()
+                    .compareTo(b.getMethodDescriptor().getFullMethodName()))
             .toList();
   }
 

@@ -142,12 +142,11 @@ final class DiversionTest {
   private void useBoth(Client client, ClientPort other) {
     long before = revision(withdrawn);
     await()
-        .until(
-            () -> {
-              time.advance(Duration.ofMillis(10));
-              putNewValue(client);
-              return revision(withdrawn) > before && revision(other) > 1;
-            });
+        .until(() -> {
+          time.advance(Duration.ofMillis(10));
+          putNewValue(client);
+          return revision(withdrawn) > before && revision(other) > 1;
+        });
   }
 
   @Test
@@ -162,13 +161,12 @@ final class DiversionTest {
         assertThat(revision(withdrawn)).isEqualTo(before);
 
         await("GOAWAY")
-            .until(
-                () -> {
-                  time.advance(Duration.ofMillis(200));
-                  long served = revision(withdrawn);
-                  IntStream.range(0, 5).forEach(_ -> putEqualValuesAtOnce(client));
-                  return revision(withdrawn) == served;
-                });
+            .until(() -> {
+              time.advance(Duration.ofMillis(200));
+              long served = revision(withdrawn);
+              IntStream.range(0, 5).forEach(_ -> putEqualValuesAtOnce(client));
+              return revision(withdrawn) == served;
+            });
         withdraw(null);
       }
       useBoth(client, other);
@@ -255,11 +253,10 @@ final class DiversionTest {
     withdraw(null);
     withdrawn.member().goOn();
     await()
-        .until(
-            () -> {
-              time.advance(Duration.ofMillis(100));
-              return leaving.isDone();
-            });
+        .until(() -> {
+          time.advance(Duration.ofMillis(100));
+          return leaving.isDone();
+        });
     assertThat(List.of(inFlight, leaving)).allSatisfy(put -> assertThat(put.get()).isNotNull());
   }
 
@@ -353,11 +350,10 @@ final class DiversionTest {
 
   private Status awaitEnd(Open<?, ?> stream) {
     await()
-        .until(
-            () -> {
-              time.advance(withdrawn.member().context().limits().electionTimeout());
-              return stream.end.isDone();
-            });
+        .until(() -> {
+          time.advance(withdrawn.member().context().limits().electionTimeout());
+          return stream.end.isDone();
+        });
     return stream.end.join();
   }
 

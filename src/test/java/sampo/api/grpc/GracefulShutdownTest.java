@@ -150,11 +150,10 @@ final class GracefulShutdownTest {
       assertThat(text(busy)).containsPattern("(?s)200 OK.*200 OK.*connection: close");
       // The client leaves its side open.
       await()
-          .until(
-              () -> {
-                time.jump(LingeringClose.LINGER);
-                return port.isClosed();
-              });
+          .until(() -> {
+            time.jump(LingeringClose.LINGER);
+            return port.isClosed();
+          });
       awaitEnd(closed);
     }
   }
@@ -228,11 +227,10 @@ final class GracefulShutdownTest {
   /// Returns when the shutdown has begun to wait.
   private FutureTask<Boolean> shutdown(Duration grace) {
     var closed =
-        new FutureTask<>(
-            () -> {
-              port.shutdown(grace);
-              return true;
-            });
+        new FutureTask<>(() -> {
+          port.shutdown(grace);
+          return true;
+        });
     time.schedule(Duration.ZERO, Thread::startVirtualThread, closed);
     time.advance(Duration.ZERO);
     return closed;

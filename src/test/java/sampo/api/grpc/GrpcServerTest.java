@@ -131,9 +131,8 @@ final class GrpcServerTest {
             .setRequestMarshaller(new MalformedRequests())
             .setResponseMarshaller(MaintenanceGrpc.getStatusMethod().getRequestMarshaller())
             .build();
-    assertThatThrownBy(
-            () ->
-                ClientCalls.blockingUnaryCall(port.channel(), method, CallOptions.DEFAULT, request))
+    assertThatThrownBy(() ->
+            ClientCalls.blockingUnaryCall(port.channel(), method, CallOptions.DEFAULT, request))
         .isInstanceOf(StatusRuntimeException.class)
         .hasMessageStartingWith("INTERNAL: grpc: error unmarshalling request: ");
   }

@@ -121,10 +121,9 @@ final class LockAndElectionTest {
     lock(grant()).get(30, TimeUnit.SECONDS);
     var waiting = Context.current().withCancellation();
     long lease = grant();
-    waiting.run(
-        () -> {
-          var _ = LockGrpc.newFutureStub(port.channel()).lock(request(lease));
-        });
+    waiting.run(() -> {
+      var _ = LockGrpc.newFutureStub(port.channel()).lock(request(lease));
+    });
     awaitCount(2);
     waiting.cancel(null);
     awaitCount(1);

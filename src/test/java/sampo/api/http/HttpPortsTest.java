@@ -20,10 +20,9 @@ final class HttpPortsTest {
     var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), Ports.free());
     var site =
         new HttpConnections.Site(
-            Endpoint.now(
-                _ -> {
-                  throw new AssertionError();
-                }),
+            Endpoint.now(_ -> {
+              throw new AssertionError();
+            }),
             StreamEndpoint.NONE,
             AccessRules.OPEN);
     try (var http =

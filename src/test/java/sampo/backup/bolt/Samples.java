@@ -60,22 +60,20 @@ public final class Samples {
   public static long write(Map<String, SortedMap<byte[], byte[]>> buckets, Path file)
       throws IOException {
     var sizes = new TreeMap<String, BoltWriter.Size>();
-    buckets.forEach(
-        (name, rows) -> {
-          var size = BoltWriter.Size.EMPTY;
-          for (var row : rows.entrySet()) {
-            size = size.plus(row.getKey(), row.getValue());
-          }
-          sizes.put(name, size);
-        });
+    buckets.forEach((name, rows) -> {
+      var size = BoltWriter.Size.EMPTY;
+      for (var row : rows.entrySet()) {
+        size = size.plus(row.getKey(), row.getValue());
+      }
+      sizes.put(name, size);
+    });
     try (OutputStream out = Files.newOutputStream(file)) {
       var writer = new BoltWriter(sizes, bytes -> write(out, bytes));
-      buckets.forEach(
-          (name, rows) -> {
-            writer.begin(name);
-            rows.forEach(writer::row);
-            writer.end();
-          });
+      buckets.forEach((name, rows) -> {
+        writer.begin(name);
+        rows.forEach(writer::row);
+        writer.end();
+      });
       writer.finish();
       return writer.length();
     }

@@ -278,11 +278,10 @@ final class BucketDestinationTest implements DestinationContract {
       var upload = at(link.url(), Duration.ofHours(1), Map.of()).create("file", 0);
       upload.write(new byte[BucketUpload.MIN_CHUNK_BYTES]);
       var task =
-          new FutureTask<Void>(
-              () -> {
-                upload.commit();
-                return null;
-              });
+          new FutureTask<Void>(() -> {
+            upload.commit();
+            return null;
+          });
       Thread writer = Thread.ofPlatform().daemon().start(task);
       link.awaitFault();
       writer.interrupt();

@@ -82,11 +82,10 @@ final class UndoTest {
       var state = new TreeMap<String, String>();
       range(RangeRequest.newBuilder().setKey(bytes("a")).setRangeEnd(bytes("z")).build())
           .getKvsList()
-          .forEach(
-              each ->
-                  state.put(
-                      each.getKey().toStringUtf8(),
-                      each.getValue().toStringUtf8() + "@" + each.getLease()));
+          .forEach(each ->
+              state.put(
+                  each.getKey().toStringUtf8(),
+                  each.getValue().toStringUtf8() + "@" + each.getLease()));
       return state;
     }
 
@@ -174,14 +173,13 @@ final class UndoTest {
   private static Map<String, String> model(
       Map<String, String> past, Map<String, String> now, Undo.Options options) {
     var expected = new TreeMap<>(now);
-    past.forEach(
-        (key, value) -> {
-          if (mayWrite(key, options)
-              && !value.endsWith("@2")
-              && (options.revertChanged() || !now.containsKey(key))) {
-            expected.put(key, value);
-          }
-        });
+    past.forEach((key, value) -> {
+      if (mayWrite(key, options)
+          && !value.endsWith("@2")
+          && (options.revertChanged() || !now.containsKey(key))) {
+        expected.put(key, value);
+      }
+    });
     expected
         .keySet()
         .removeIf(key -> options.removeNewer() && mayWrite(key, options) && !past.containsKey(key));

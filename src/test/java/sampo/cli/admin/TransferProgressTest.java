@@ -14,17 +14,16 @@ final class TransferProgressTest {
   private static List<String> metrics(double received, double size, double seconds) {
     var metrics = new Metrics();
     Map.of("received_bytes", received, "size_bytes", size, "remaining_seconds", seconds)
-        .forEach(
-            (name, value) ->
-                metrics.gauges(
-                    "sampo_snapshot_transfer_" + name,
-                    "help",
-                    family -> {
-                      family.of(value, "a1", "b2");
-                      family.of(1, "a1", "c3");
-                    },
-                    "From",
-                    "To"));
+        .forEach((name, value) ->
+            metrics.gauges(
+                "sampo_snapshot_transfer_" + name,
+                "help",
+                family -> {
+                  family.of(value, "a1", "b2");
+                  family.of(1, "a1", "c3");
+                },
+                "From",
+                "To"));
     return new String(metrics.scrape(), StandardCharsets.UTF_8).lines().toList();
   }
 

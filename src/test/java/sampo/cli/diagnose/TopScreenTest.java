@@ -50,11 +50,10 @@ final class TopScreenTest {
                 each(i -> "{kind: 'LeaseTimeToLive%d', count: 600000}".formatted(i)),
                 each(i -> "{prefixBase64: '%s', reads: %d}".formatted(key(i), 900_000 - i)),
                 each(i -> "{address: '10.244.13.7:51234', user: '%s'}".formatted(NAMES.get(i))),
-                each(
-                    i ->
-                        ("{kind: 'DeleteRange', keyBase64: '%s', client: '10.244.13.7:51234',"
-                                + " totalMicros: 1234567, stages: {disk: 1200000}}")
-                            .formatted(key(i))));
+                each(i ->
+                    ("{kind: 'DeleteRange', keyBase64: '%s', client: '10.244.13.7:51234',"
+                            + " totalMicros: 1234567, stages: {disk: 1200000}}")
+                        .formatted(key(i))));
     var health =
         "{member: 'etcd-%d', id: '%d', leader: '0', findings: []}".formatted(number, number);
     var history = "{series: {keys: [1500000], watchers: [4321], leases: [765]}}";

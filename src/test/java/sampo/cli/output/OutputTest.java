@@ -56,10 +56,8 @@ final class OutputTest {
     assertThat(simple(out -> out.put(PutResponse.newBuilder().setPrevKv(PAIR).build())))
         .isEqualTo("OK\na\n1\n");
     assertThat(
-            simple(
-                out ->
-                    out.del(
-                        DeleteRangeResponse.newBuilder().setDeleted(1).addPrevKvs(PAIR).build())))
+            simple(out ->
+                out.del(DeleteRangeResponse.newBuilder().setDeleted(1).addPrevKvs(PAIR).build())))
         .isEqualTo("1\na\n1\n");
   }
 

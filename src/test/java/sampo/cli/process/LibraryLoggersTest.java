@@ -41,11 +41,10 @@ final class LibraryLoggersTest {
   void pekkoReportsAPeerThatIsDownToTheLoggerThatMembersAndClientsMute() {
     Queue<String> loggers = new ConcurrentLinkedQueue<>();
     var listener =
-        Behaviors.<Warning>receiveMessage(
-            warning -> {
-              loggers.add(warning.logClass().getName());
-              return Behaviors.same();
-            });
+        Behaviors.<Warning>receiveMessage(warning -> {
+          loggers.add(warning.logClass().getName());
+          return Behaviors.same();
+        });
     // The log of the tests mutes this logger too, and Pekko then creates no event.
     var muted = (ch.qos.logback.classic.Logger) LoggerFactory.getLogger(Materializer.class);
     var level = muted.getLevel();

@@ -57,11 +57,10 @@ final class RemotingMemberTest {
     var received = new CompletableFuture<Ask>();
     var _ =
         member.systemActorOf(
-            Behaviors.<Ask>receiveMessage(
-                ask -> {
-                  received.complete(ask);
-                  return Behaviors.same();
-                }),
+            Behaviors.<Ask>receiveMessage(ask -> {
+              received.complete(ask);
+              return Behaviors.same();
+            }),
             AskProtocol.NAME,
             Props.empty());
     var connection =

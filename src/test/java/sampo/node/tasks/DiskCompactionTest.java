@@ -54,12 +54,11 @@ final class DiskCompactionTest {
       assertThat(size.getAsLong()).isGreaterThan(REVISIONS * VALUE_BYTES);
       compactRevisions(store);
       Awaitility.await()
-          .until(
-              () -> {
-                time.advance(Duration.ofSeconds(1));
-                compaction.tick();
-                return size.getAsLong() < 20 * MEGABYTE;
-              });
+          .until(() -> {
+            time.advance(Duration.ofSeconds(1));
+            compaction.tick();
+            return size.getAsLong() < 20 * MEGABYTE;
+          });
     }
   }
 
@@ -119,11 +118,10 @@ final class DiskCompactionTest {
 
   private static void tickUntil(DiskCompaction compaction, BooleanSupplier condition) {
     Awaitility.await()
-        .until(
-            () -> {
-              compaction.tick();
-              return condition.getAsBoolean();
-            });
+        .until(() -> {
+          compaction.tick();
+          return condition.getAsBoolean();
+        });
   }
 
   /// Otherwise the files would grow by the deleted data of each compaction.

@@ -77,13 +77,12 @@ final class CommandOrderTest {
   /// Counts the requests of a kind that the store makes from now on.
   private AtomicInteger count(AskProtocol.Kind kind, int at, Runnable action) {
     var count = new AtomicInteger();
-    store.client.observe(
-        operation -> {
-          if (operation.equals(kind.name()) && count.incrementAndGet() == at) {
-            action.run();
-          }
-          return _ -> {};
-        });
+    store.client.observe(operation -> {
+      if (operation.equals(kind.name()) && count.incrementAndGet() == at) {
+        action.run();
+      }
+      return _ -> {};
+    });
     return count;
   }
 

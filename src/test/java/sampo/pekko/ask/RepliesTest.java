@@ -51,19 +51,17 @@ final class RepliesTest {
   private ActorRef<Adapted> spawn(
       String name, List<Class<?>> adapters, Consumer<ActorRef<Object>> withAdapter) {
     return store.system.systemActorOf(
-        Behaviors.<Adapted>setup(
-            context -> {
-              ActorRef<?> adapter = null;
-              for (Class<?> type : adapters) {
-                adapter = context.messageAdapter(type, got -> new Adapted(type, got.getClass()));
-              }
-              withAdapter.accept(adapter.unsafeUpcast());
-              return Behaviors.receiveMessage(
-                  adapted -> {
-                    seen.ref().tell(adapted);
-                    return Behaviors.stopped();
-                  });
-            }),
+        Behaviors.<Adapted>setup(context -> {
+          ActorRef<?> adapter = null;
+          for (Class<?> type : adapters) {
+            adapter = context.messageAdapter(type, got -> new Adapted(type, got.getClass()));
+          }
+          withAdapter.accept(adapter.unsafeUpcast());
+          return Behaviors.receiveMessage(adapted -> {
+            seen.ref().tell(adapted);
+            return Behaviors.stopped();
+          });
+        }),
         name,
         Props.empty());
   }
@@ -99,13 +97,12 @@ final class RepliesTest {
     var held = new HeldRequest[1];
 
     Map.of(PUT, AskProtocol.Kind.PUT, TXN, AskProtocol.Kind.TXN)
-        .forEach(
-            (asked, kind) ->
-                expectOwnAdapter(
-                    asked,
-                    Store.OutcomeUnknown.class,
-                    () -> held[0] = new HeldRequest(store.member, kind),
-                    () -> held[0].respond(EtcdError.RESPONSE_LOST)));
+        .forEach((asked, kind) ->
+            expectOwnAdapter(
+                asked,
+                Store.OutcomeUnknown.class,
+                () -> held[0] = new HeldRequest(store.member, kind),
+                () -> held[0].respond(EtcdError.RESPONSE_LOST)));
   }
 
   @Test

@@ -171,11 +171,10 @@ final class StoreTest {
   @Test
   void aSlowSubscriberMakesNoRequestsAndThenGetsEveryChangeOnce() {
     var polls = new AtomicInteger();
-    client.observe(
-        operation -> {
-          polls.addAndGet(operation.equals("WATCH") ? 1 : 0);
-          return _ -> {};
-        });
+    client.observe(operation -> {
+      polls.addAndGet(operation.equals("WATCH") ? 1 : 0);
+      return _ -> {};
+    });
     put("app/old", "0");
     var probe = subscribe("app/");
     var list = probe.expectMessageClass(Store.Update.class);

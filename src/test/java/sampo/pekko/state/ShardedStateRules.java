@@ -125,15 +125,12 @@ abstract class ShardedStateRules {
         .atMost(TIMEOUT)
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(500 + 2L * ENTITIES.size()))
-        .until(
-            () -> {
-              var silent =
-                  ENTITIES.stream()
-                      .filter(id -> acknowledged.getOrDefault(id, 0) <= before)
-                      .toList();
-              send(silent);
-              return silent.isEmpty();
-            });
+        .until(() -> {
+          var silent =
+              ENTITIES.stream().filter(id -> acknowledged.getOrDefault(id, 0) <= before).toList();
+          send(silent);
+          return silent.isEmpty();
+        });
   }
 
   private void down(Node node) {
@@ -190,10 +187,9 @@ abstract class ShardedStateRules {
     assertStatesHaveAllReplies();
     await()
         .atMost(TIMEOUT)
-        .until(
-            () ->
-                ENTITIES.stream()
-                    .allMatch(id -> (id + " " + driver.read(id)).equals(followed.get(id))));
+        .until(() ->
+            ENTITIES.stream()
+                .allMatch(id -> (id + " " + driver.read(id)).equals(followed.get(id))));
   }
 
   /// A state only grows, so each state that was acknowledged is a prefix of the stored one.

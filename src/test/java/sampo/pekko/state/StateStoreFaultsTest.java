@@ -65,11 +65,10 @@ final class StateStoreFaultsTest {
     Incarnation(StoreApplication application, String id) throws InterruptedException {
       ActorRef<String> listener =
           application.spawn(
-              Behaviors.receiveMessage(
-                  reply -> {
-                    replies.add(reply);
-                    return Behaviors.same();
-                  }));
+              Behaviors.receiveMessage(reply -> {
+                replies.add(reply);
+                return Behaviors.same();
+              }));
       entity = application.spawn(Basket.create(id, listener));
       ask(Basket.GET);
     }
@@ -85,11 +84,10 @@ final class StateStoreFaultsTest {
       entity.tell(command);
       // A restart drops the commands that arrive during the write.
       await()
-          .until(
-              () -> {
-                entity.tell(Basket.GET);
-                return !replies.isEmpty();
-              });
+          .until(() -> {
+            entity.tell(Basket.GET);
+            return !replies.isEmpty();
+          });
       return replies.remove();
     }
   }

@@ -223,11 +223,10 @@ final class AbandonedCallsTest {
     Awaitility.await()
         .pollInSameThread()
         .pollDelay(Duration.ZERO)
-        .until(
-            () -> {
-              settle();
-              return condition.getAsBoolean();
-            });
+        .until(() -> {
+          settle();
+          return condition.getAsBoolean();
+        });
   }
 
   private void release(long lease) {

@@ -35,30 +35,28 @@ final class PermissionsTest {
     auth.replace(state(5));
     var ann = ann();
     assertThat(permissions.read(ann, AccessCheck::requireUser, () -> "data")).isEqualTo("data");
-    assertThatThrownBy(
-            () ->
-                permissions.read(
-                    ann,
-                    AccessCheck::requireUser,
-                    () -> {
-                      auth.replace(state(6));
-                      return "data";
-                    }))
+    assertThatThrownBy(() ->
+            permissions.read(
+                ann,
+                AccessCheck::requireUser,
+                () -> {
+                  auth.replace(state(6));
+                  return "data";
+                }))
         .isInstanceOfSatisfying(
             EtcdException.class, e -> assertThat(e.error()).isEqualTo(EtcdError.AUTH_OLD_REVISION));
   }
 
   @Test
   void aReadFromBeforeAuthFailsIfAuthIsTurnedOnMeanwhile() {
-    assertThatThrownBy(
-            () ->
-                permissions.read(
-                    ann(),
-                    AccessCheck::requireUser,
-                    () -> {
-                      auth.replace(state(5));
-                      return "data";
-                    }))
+    assertThatThrownBy(() ->
+            permissions.read(
+                ann(),
+                AccessCheck::requireUser,
+                () -> {
+                  auth.replace(state(5));
+                  return "data";
+                }))
         .isInstanceOf(EtcdException.class);
   }
 }

@@ -198,10 +198,9 @@ final class CompactionRuleTest {
               e.writes() == Writes.OVERDUE
                   && e.uses().get(limit.ordinal()).fill().used() >= 1
                   && e.uses().stream()
-                      .allMatch(
-                          use ->
-                              use.fill().current() < 0.99
-                                  || (use.limit() == Limit.DISK && limit != Limit.DISK))
+                      .allMatch(use ->
+                          use.fill().current() < 0.99
+                              || (use.limit() == Limit.DISK && limit != Limit.DISK))
                   && mayAct(e, limit),
           (_, d) -> assertThat(d).isNotInstanceOf(Keep.class));
     }

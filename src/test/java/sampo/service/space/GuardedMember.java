@@ -170,9 +170,8 @@ final class GuardedMember {
   /// [#OK], or the name of the error.
   static String outcome(CompletableFuture<?> response) {
     return response
-        .handle(
-            (_, failure) ->
-                failure == null ? OK : ((EtcdException) Failures.cause(failure)).error().name())
+        .handle((_, failure) ->
+            failure == null ? OK : ((EtcdException) Failures.cause(failure)).error().name())
         .orTimeout(1, TimeUnit.MINUTES)
         .join();
   }

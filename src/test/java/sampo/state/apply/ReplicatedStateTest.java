@@ -106,15 +106,14 @@ final class ReplicatedStateTest {
     var change = Proposal.newBuilder();
     change.getMemberChangeBuilder().addMembersBuilder().setId(3);
     var entry = Entry.membership(1, 1, change.build().toByteString());
-    assertAgree(
-        (member, proposals) -> {
-          var batch = member.store.begin();
-          member.machine.applyMembership(batch, entry);
-          Stream.generate(proposals::next).limit(4).forEach(one -> member.apply(batch, one));
-          member.alarms.raised().forEach(alarm -> member.apply(batch, deactivation(alarm)));
-          batch.abandon();
-          return member;
-        });
+    assertAgree((member, proposals) -> {
+      var batch = member.store.begin();
+      member.machine.applyMembership(batch, entry);
+      Stream.generate(proposals::next).limit(4).forEach(one -> member.apply(batch, one));
+      member.alarms.raised().forEach(alarm -> member.apply(batch, deactivation(alarm)));
+      batch.abandon();
+      return member;
+    });
   }
 
   @Test

@@ -39,13 +39,12 @@ final class LeaseMemoryTest {
   }
 
   private void grant(long id, long ttl, int keys) {
-    apply(
-        batch -> {
-          table.grant(batch, id, id, ttl);
-          for (int key = 0; key < keys; key++) {
-            put(batch, "/services/" + key + "/" + id, id);
-          }
-        });
+    apply(batch -> {
+      table.grant(batch, id, id, ttl);
+      for (int key = 0; key < keys; key++) {
+        put(batch, "/services/" + key + "/" + id, id);
+      }
+    });
   }
 
   private void fill(int leases, int keys) {

@@ -140,9 +140,8 @@ final class EventLogTest {
     long before =
         store
             .events()
-            .listen(
-                revisions ->
-                    revisions.forEach(revisionEvents -> received.add(revisionEvents.revision())));
+            .listen(revisions ->
+                revisions.forEach(revisionEvents -> received.add(revisionEvents.revision())));
     assertThat(before).isEqualTo(2);
     put(store, "a", "2");
     delete(store, "none", "");
@@ -172,10 +171,9 @@ final class EventLogTest {
     var _ =
         store
             .events()
-            .listen(
-                _ -> {
-                  throw new IllegalStateException("a bug");
-                });
+            .listen(_ -> {
+              throw new IllegalStateException("a bug");
+            });
     put(store, "k", "v");
     assertThat(store.view().revision()).isEqualTo(2);
   }

@@ -86,11 +86,10 @@ final class ModelStore {
   }
 
   PutResponse put(PutRequest request) {
-    return propose(
-        () -> {
-          checkLease(request);
-          return runPut(request);
-        });
+    return propose(() -> {
+      checkLease(request);
+      return runPut(request);
+    });
   }
 
   DeleteRangeResponse deleteRange(DeleteRangeRequest request) {
@@ -109,14 +108,13 @@ final class ModelStore {
   }
 
   TxnResponse txn(TxnRequest request) {
-    return propose(
-        () -> {
-          Deque<Boolean> path = new ArrayDeque<>();
-          decide(request, path);
-          check(request, new ArrayDeque<>(path));
-          TxnResponse.Builder response = run(request, path);
-          return response.setHeader(header()).build();
-        });
+    return propose(() -> {
+      Deque<Boolean> path = new ArrayDeque<>();
+      decide(request, path);
+      check(request, new ArrayDeque<>(path));
+      TxnResponse.Builder response = run(request, path);
+      return response.setHeader(header()).build();
+    });
   }
 
   private void decide(TxnRequest request, Deque<Boolean> path) {

@@ -188,14 +188,13 @@ final class ForeignWritesTest extends ImportFixture {
             "the key \"sampo-import\"", () -> target.put("sampo-import", "1"),
             "the lease", () -> target.grant(7, 600),
             "such as \"r\"", () -> target.addRole("r"));
-    contents.forEach(
-        (message, write) -> {
-          target.clear();
-          write.run();
-          long revision = target.revision();
-          assertStops(this::importOnce, message);
-          assertThat(target.revision()).isEqualTo(revision);
-        });
+    contents.forEach((message, write) -> {
+      target.clear();
+      write.run();
+      long revision = target.revision();
+      assertStops(this::importOnce, message);
+      assertThat(target.revision()).isEqualTo(revision);
+    });
   }
 
   @Test

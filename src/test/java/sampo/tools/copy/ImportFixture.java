@@ -73,11 +73,10 @@ abstract class ImportFixture {
   /// Follows until a condition holds. Fails if that takes too long.
   static void followUntil(Copy copy, BooleanSupplier condition) {
     long start = System.nanoTime();
-    copy.follow(
-        () -> {
-          assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Member.TIMEOUT);
-          return condition.getAsBoolean();
-        });
+    copy.follow(() -> {
+      assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Member.TIMEOUT);
+      return condition.getAsBoolean();
+    });
   }
 
   /// Runs an action before the first of some requests.

@@ -126,11 +126,10 @@ final class RandomImport {
     try (var copy =
         Copy.begin(traffic.to(source.endpoint), traffic.to(target.endpoint), false, report)) {
       copy.copy();
-      copy.follow(
-          () -> {
-            changeSource();
-            return rounds.getAndDecrement() == 0;
-          });
+      copy.follow(() -> {
+        changeSource();
+        return rounds.getAndDecrement() == 0;
+      });
       if (copy.awaitEqual() && foreign == null) {
         assertThat(target.state()).isEqualTo(source.state());
         assertThat(String.join(" ", target.queue())).isEqualTo(String.join(" ", source.queue()));
@@ -180,27 +179,26 @@ final class RandomImport {
     String range = "p" + random.nextInt(2);
     int kind = random.nextInt(22);
     log.add("source %d %s %d %s %s".formatted(kind, key, lease, user, role));
-    attempt(
-        () -> {
-          switch (kind) {
-            case 0, 1 -> source.put(key, "v" + ++values);
-            case 2, 3, 4 -> source.put(key, "v" + ++values, lease);
-            case 5 -> source.delete(key);
-            case 6 -> source.deleteRange(key, key + "5");
-            case 7, 8, 9 -> source.grant(lease, 600 + 100L * random.nextInt(2));
-            case 10 -> source.revoke(lease);
-            case 11, 12 -> source.addUser(user);
-            case 13 -> source.deleteUser(user);
-            case 14, 15 -> source.addRole(role);
-            case 16 -> source.deleteRole(role);
-            case 17 -> source.grantRole(user, role);
-            case 18 -> source.revokeRole(user, role);
-            case 19 ->
-                source.grantPermission(role, range, Permission.Type.forNumber(random.nextInt(3)));
-            case 20 -> source.revokePermission(role, range);
-            default -> source.compact();
-          }
-        });
+    attempt(() -> {
+      switch (kind) {
+        case 0, 1 -> source.put(key, "v" + ++values);
+        case 2, 3, 4 -> source.put(key, "v" + ++values, lease);
+        case 5 -> source.delete(key);
+        case 6 -> source.deleteRange(key, key + "5");
+        case 7, 8, 9 -> source.grant(lease, 600 + 100L * random.nextInt(2));
+        case 10 -> source.revoke(lease);
+        case 11, 12 -> source.addUser(user);
+        case 13 -> source.deleteUser(user);
+        case 14, 15 -> source.addRole(role);
+        case 16 -> source.deleteRole(role);
+        case 17 -> source.grantRole(user, role);
+        case 18 -> source.revokeRole(user, role);
+        case 19 ->
+            source.grantPermission(role, range, Permission.Type.forNumber(random.nextInt(3)));
+        case 20 -> source.revokePermission(role, range);
+        default -> source.compact();
+      }
+    });
     sourceKeys.computeIfAbsent(source.revision(), _ -> source.keys());
   }
 
@@ -209,36 +207,35 @@ final class RandomImport {
     long lease = random.nextBoolean() ? 0 : 1 + random.nextInt(3);
     int kind = random.nextInt(hasBeenEqual ? 10 : 7);
     log.add("target %d %s %d".formatted(kind, key, lease));
-    attempt(
-        () -> {
-          switch (kind) {
-            case 0, 1, 2 -> {
-              target.put(key, "foreign", lease);
-              foreign = state -> state.keys().getOrDefault(key, "").startsWith("foreign");
-            }
-            case 3, 4 -> foreign = target.delete(key) ? s -> !s.keys().containsKey(key) : null;
-            case 5 -> {
-              target.grant(77, 600);
-              foreign = state -> state.leases().containsKey(77L);
-            }
-            case 6 -> {
-              target.addUser("foreign");
-              foreign = state -> state.accounts().contains("user foreign");
-            }
-            case 7 -> {
-              target.revoke(99);
-              foreign = state -> !state.leases().containsKey(99L);
-            }
-            case 8 -> {
-              target.revokeRole("fixed", "fixed");
-              foreign = state -> !state.accounts().contains("fixed has fixed");
-            }
-            default -> {
-              target.grantPermission("fixed", "p", Permission.Type.READ);
-              foreign = state -> state.accounts().contains("fixed may READ p");
-            }
-          }
-        });
+    attempt(() -> {
+      switch (kind) {
+        case 0, 1, 2 -> {
+          target.put(key, "foreign", lease);
+          foreign = state -> state.keys().getOrDefault(key, "").startsWith("foreign");
+        }
+        case 3, 4 -> foreign = target.delete(key) ? s -> !s.keys().containsKey(key) : null;
+        case 5 -> {
+          target.grant(77, 600);
+          foreign = state -> state.leases().containsKey(77L);
+        }
+        case 6 -> {
+          target.addUser("foreign");
+          foreign = state -> state.accounts().contains("user foreign");
+        }
+        case 7 -> {
+          target.revoke(99);
+          foreign = state -> !state.leases().containsKey(99L);
+        }
+        case 8 -> {
+          target.revokeRole("fixed", "fixed");
+          foreign = state -> !state.accounts().contains("fixed has fixed");
+        }
+        default -> {
+          target.grantPermission("fixed", "p", Permission.Type.READ);
+          foreign = state -> state.accounts().contains("fixed may READ p");
+        }
+      }
+    });
   }
 
   /// A random request may be rejected, for example because its lease does not exist.

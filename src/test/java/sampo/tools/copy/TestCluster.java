@@ -104,10 +104,9 @@ final class TestCluster implements AutoCloseable {
   void putAll(Stream<String> keys, String value) {
     keys.map(key -> RequestOp.newBuilder().setRequestPut(putRequest(key, value)).build())
         .gather(Gatherers.windowFixed(128))
-        .forEach(
-            puts -> {
-              var _ = kv.txn(TxnRequest.newBuilder().addAllSuccess(puts).build());
-            });
+        .forEach(puts -> {
+          var _ = kv.txn(TxnRequest.newBuilder().addAllSuccess(puts).build());
+        });
   }
 
   private static PutRequest.Builder putRequest(String key, String value) {
@@ -251,15 +250,14 @@ final class TestCluster implements AutoCloseable {
       accounts.add("role " + role);
       auth.roleGet(AuthRoleGetRequest.newBuilder().setRole(role).build())
           .getPermList()
-          .forEach(
-              p ->
-                  accounts.add(
-                      "%s may %s %s%s"
-                          .formatted(
-                              role,
-                              p.getPermType(),
-                              p.getKey().toStringUtf8(),
-                              p.getRangeEnd().toStringUtf8())));
+          .forEach(p ->
+              accounts.add(
+                  "%s may %s %s%s"
+                      .formatted(
+                          role,
+                          p.getPermType(),
+                          p.getKey().toStringUtf8(),
+                          p.getRangeEnd().toStringUtf8())));
     }
     return accounts;
   }

@@ -214,26 +214,24 @@ final class ProxyTest {
     new SplittableRandom(1).nextBytes(sent);
     try (var echo = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       Thread.ofVirtual()
-          .start(
-              () -> {
-                try (var socket = echo.accept()) {
-                  socket.getInputStream().transferTo(socket.getOutputStream());
-                } catch (IOException failed) {
-                  throw new UncheckedIOException(failed);
-                }
-              });
+          .start(() -> {
+            try (var socket = echo.accept()) {
+              socket.getInputStream().transferTo(socket.getOutputStream());
+            } catch (IOException failed) {
+              throw new UncheckedIOException(failed);
+            }
+          });
       var proxy = listen(10, new TcpProxy(pool(endpoint(echo.getLocalPort()))));
       try (var client = new Socket("127.0.0.1", proxy.port())) {
         Thread.ofVirtual()
-            .start(
-                () -> {
-                  try {
-                    client.getOutputStream().write(sent);
-                    client.shutdownOutput();
-                  } catch (IOException failed) {
-                    throw new UncheckedIOException(failed);
-                  }
-                });
+            .start(() -> {
+              try {
+                client.getOutputStream().write(sent);
+                client.shutdownOutput();
+              } catch (IOException failed) {
+                throw new UncheckedIOException(failed);
+              }
+            });
         assertThat(client.getInputStream().readAllBytes()).isEqualTo(sent);
       }
     }

@@ -146,11 +146,8 @@ final class CallOutcome<R> {
   /// Ends the request because one of its steps has thrown.
   void abort(RuntimeException failure) {
     // Pekko's timers throw this exception when the actor system has ended.
-    end(
-        was ->
-            was instanceof Sent || failure instanceof IllegalStateException
-                ? closed(was)
-                : failure);
+    end(was ->
+        was instanceof Sent || failure instanceof IllegalStateException ? closed(was) : failure);
   }
 
   /// A later end does not know any more whether the request was sent.

@@ -114,31 +114,29 @@ final class ClientCall<R> {
     }
     outcome
         .result()
-        .whenComplete(
-            (answer, failure) -> {
-              if (failure instanceof ClientException.OutcomeUnknown) {
-                numbered.giveUp();
-              } else {
-                numbered.end();
-              }
-            });
+        .whenComplete((answer, failure) -> {
+          if (failure instanceof ClientException.OutcomeUnknown) {
+            numbered.giveUp();
+          } else {
+            numbered.end();
+          }
+        });
   }
 
   /// Gets a number for a write, and sends it.
   private void number(ClientWriter writer) {
     writer
         .next()
-        .whenComplete(
-            (numbered, failure) -> {
-              if (failure != null) {
-                guard(() -> notRegistered(writer, Failures.cause(failure)));
-                return;
-              }
-              write = numbered;
-              outcome.noteNumber();
-              outcome.result().whenComplete((answer, unanswered) -> endWrite());
-              guard(this::attempt);
-            });
+        .whenComplete((numbered, failure) -> {
+          if (failure != null) {
+            guard(() -> notRegistered(writer, Failures.cause(failure)));
+            return;
+          }
+          write = numbered;
+          outcome.noteNumber();
+          outcome.result().whenComplete((answer, unanswered) -> endWrite());
+          guard(this::attempt);
+        });
   }
 
   /// The registration has the timeout of the client, and this request may have a longer one.
@@ -234,14 +232,13 @@ final class ClientCall<R> {
             deadline.ofAttempt(connection), () -> next.complete(() -> unanswered(connection)));
     connection
         .ask(request.kind(), request.bytes(), null, deadline.left())
-        .whenComplete(
-            (answer, failure) -> {
-              timer.cancel();
-              Runnable end = () -> onEnd(connection, answer, failure);
-              if (!next.complete(end) && answer instanceof AskProtocol.Done) {
-                guard(end);
-              }
-            });
+        .whenComplete((answer, failure) -> {
+          timer.cancel();
+          Runnable end = () -> onEnd(connection, answer, failure);
+          if (!next.complete(end) && answer instanceof AskProtocol.Done) {
+            guard(end);
+          }
+        });
     return next;
   }
 

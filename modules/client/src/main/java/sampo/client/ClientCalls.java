@@ -104,15 +104,13 @@ final class ClientCalls implements AutoCloseable {
     var observed = ObservedRequest.ofApplication(request.kind().name(), observers, threads.time());
     var heard = new CompletableFuture<R>();
     start(settings, route, request, observed, isLimited(request))
-        .whenComplete(
-            (response, failure) ->
-                threads
-                    .callbacks()
-                    .execute(
-                        () -> {
-                          observed.end(failure);
-                          ClientThreads.complete(heard, response, failure);
-                        }));
+        .whenComplete((response, failure) ->
+            threads
+                .callbacks()
+                .execute(() -> {
+                  observed.end(failure);
+                  ClientThreads.complete(heard, response, failure);
+                }));
     return heard;
   }
 
@@ -189,19 +187,18 @@ final class ClientCalls implements AutoCloseable {
     calls.add(call);
     var heard = new CompletableFuture<R>();
     call.start()
-        .whenComplete(
-            (response, failure) -> {
-              calls.remove(call);
-              call.endWrite();
-              if (place != null) {
-                limit.leave(place);
-              }
-              if (failure == null) {
-                examination.accept(response);
-              }
-              ClientThreads.complete(heard, response, failure);
-              limit.startWaiting();
-            });
+        .whenComplete((response, failure) -> {
+          calls.remove(call);
+          call.endWrite();
+          if (place != null) {
+            limit.leave(place);
+          }
+          if (failure == null) {
+            examination.accept(response);
+          }
+          ClientThreads.complete(heard, response, failure);
+          limit.startWaiting();
+        });
     if (closed) {
       call.close();
     } else if (place == null || !place.waits()) {

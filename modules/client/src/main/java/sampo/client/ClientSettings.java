@@ -197,11 +197,10 @@ public record ClientSettings(
 
   /// These settings with other contact points, and without endpoints.
   public ClientSettings withContactPoints(String... contactPoints) {
-    return with(
-        copy -> {
-          copy.contactPoints = List.of(contactPoints);
-          copy.endpoints = Endpoints.NONE;
-        });
+    return with(copy -> {
+      copy.contactPoints = List.of(contactPoints);
+      copy.endpoints = Endpoints.NONE;
+    });
   }
 
   /// These settings for an etcd cluster that the client uses over gRPC.

@@ -70,24 +70,20 @@ final class EndpointRouter implements Route {
     var found = new CompletableFuture<Boolean>();
     var checks =
         connections.entrySet().stream()
-            .map(
-                entry ->
-                    entry
-                        .getValue()
-                        .check()
-                        .thenAccept(
-                            isThere -> {
-                              if (isThere && !entry.getKey().isLearner()) {
-                                found.complete(true);
-                              }
-                            })
-                        .toCompletableFuture())
+            .map(entry ->
+                entry
+                    .getValue()
+                    .check()
+                    .thenAccept(isThere -> {
+                      if (isThere && !entry.getKey().isLearner()) {
+                        found.complete(true);
+                      }
+                    })
+                    .toCompletableFuture())
             .toArray(CompletableFuture[]::new);
     CompletableFuture.allOf(checks)
-        .thenRun(
-            () ->
-                found.complete(
-                    connections.values().stream().anyMatch(MemberConnection::isReachable)));
+        .thenRun(() ->
+            found.complete(connections.values().stream().anyMatch(MemberConnection::isReachable)));
     return found;
   }
 
@@ -110,11 +106,10 @@ final class EndpointRouter implements Route {
         .filter(entry -> member.getClientURLsList().contains(entry.getKey().toString()))
         .map(entry -> new Route.Single(entry.getValue(), this))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new ClientException.WrongAddress(
-                    "no client URL of member %x is in sampo.client.endpoints"
-                        .formatted(member.getID())));
+        .orElseThrow(() ->
+            new ClientException.WrongAddress(
+                "no client URL of member %x is in sampo.client.endpoints"
+                    .formatted(member.getID())));
   }
 
   @Override

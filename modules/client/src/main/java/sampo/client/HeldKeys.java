@@ -46,15 +46,14 @@ final class HeldKeys {
   void add(LockWaiter owner, long seen) {
     var moment = client.countDown(MOMENT);
     owner.gone().thenRun(() -> moment.cancel(false));
-    moment.thenRun(
-        () -> {
-          if (watches.tryAcquire()) {
-            owner.gone().thenRun(watches::release);
-            watch(owner, seen);
-          } else {
-            readPeriodically(owner);
-          }
-        });
+    moment.thenRun(() -> {
+      if (watches.tryAcquire()) {
+        owner.gone().thenRun(watches::release);
+        watch(owner, seen);
+      } else {
+        readPeriodically(owner);
+      }
+    });
   }
 
   private void watch(LockWaiter owner, long seen) {
@@ -70,12 +69,11 @@ final class HeldKeys {
     owner.gone().thenRun(() -> change.cancel(false));
     change
         .thenCompose(update -> changed(owner, update))
-        .whenComplete(
-            (done, failure) -> {
-              if (failure != null) {
-                readPeriodically(owner);
-              }
-            });
+        .whenComplete((done, failure) -> {
+          if (failure != null) {
+            readPeriodically(owner);
+          }
+        });
   }
 
   /// After a compaction, only a read tells whether the key is there.
@@ -86,11 +84,10 @@ final class HeldKeys {
     }
     return client
         .get(read(owner))
-        .thenAccept(
-            found -> {
-              examine(owner, found);
-              watch(owner, found.getHeader().getRevision());
-            });
+        .thenAccept(found -> {
+          examine(owner, found);
+          watch(owner, found.getHeader().getRevision());
+        });
   }
 
   private static RangeRequest read(LockWaiter owner) {
@@ -123,11 +120,10 @@ final class HeldKeys {
       reads.add(readTogether(owners.subList(from, Math.min(from + KEYS_PER_READ, owners.size()))));
     }
     CompletableFuture.allOf(reads.toArray(CompletableFuture<?>[]::new))
-        .whenComplete(
-            (done, failure) -> {
-              isReading.set(false);
-              schedule();
-            });
+        .whenComplete((done, failure) -> {
+          isReading.set(false);
+          schedule();
+        });
   }
 
   /// A member may reject the whole request for one key that the user may no longer read, or for its
@@ -137,19 +133,17 @@ final class HeldKeys {
     owners.forEach(owner -> reads.addSuccess(RequestOp.newBuilder().setRequestRange(read(owner))));
     return client
         .txn(reads.build())
-        .thenAccept(
-            found -> {
-              for (int i = 0; i < owners.size(); i++) {
-                examine(owners.get(i), found.getResponses(i).getResponseRange());
-              }
-            })
-        .exceptionallyCompose(
-            failure ->
-                owners.size() > 1 && InnerClient.isRejection(failure)
-                    ? CompletableFuture.allOf(
-                        readTogether(owners.subList(0, owners.size() / 2)),
-                        readTogether(owners.subList(owners.size() / 2, owners.size())))
-                    : CompletableFuture.failedFuture(failure))
+        .thenAccept(found -> {
+          for (int i = 0; i < owners.size(); i++) {
+            examine(owners.get(i), found.getResponses(i).getResponseRange());
+          }
+        })
+        .exceptionallyCompose(failure ->
+            owners.size() > 1 && InnerClient.isRejection(failure)
+                ? CompletableFuture.allOf(
+                    readTogether(owners.subList(0, owners.size() / 2)),
+                    readTogether(owners.subList(owners.size() / 2, owners.size())))
+                : CompletableFuture.failedFuture(failure))
         .toCompletableFuture();
   }
 }

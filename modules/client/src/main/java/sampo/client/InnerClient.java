@@ -68,16 +68,15 @@ record InnerClient(
     long sent = nanoTime();
     return calls
         .start(settings, route, grant(ttl))
-        .thenApply(
-            lease -> {
-              var granted = Duration.ofSeconds(lease.getTTL());
-              var keeper = new LeaseKeeper(lease.getID(), sent, granted, this);
-              if (keeper.remaining().isZero()) {
-                throw new ClientException.SessionEnded("the lease was granted too late");
-              }
-              keeper.start(granted);
-              return keeper;
-            });
+        .thenApply(lease -> {
+          var granted = Duration.ofSeconds(lease.getTTL());
+          var keeper = new LeaseKeeper(lease.getID(), sent, granted, this);
+          if (keeper.remaining().isZero()) {
+            throw new ClientException.SessionEnded("the lease was granted too late");
+          }
+          keeper.start(granted);
+          return keeper;
+        });
   }
 
   /// Ends a lease. For one that has ended already, the response is empty.
@@ -85,11 +84,10 @@ record InnerClient(
     return calls
         .start(
             settings, route, ClientRequest.of(LeaseRevokeRequest.newBuilder().setID(lease).build()))
-        .exceptionallyCompose(
-            failure ->
-                isLeaseGone(failure)
-                    ? CompletableFuture.completedFuture(LeaseRevokeResponse.getDefaultInstance())
-                    : CompletableFuture.failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            isLeaseGone(failure)
+                ? CompletableFuture.completedFuture(LeaseRevokeResponse.getDefaultInstance())
+                : CompletableFuture.failedFuture(failure));
   }
 
   /// Whether a member has rejected a request for good.
@@ -116,13 +114,12 @@ record InnerClient(
     long seen = calls.history().seen().revision();
     return calls
         .start(settings.withTimeouts(timeout, attempt), route, ClientRequest.of(request))
-        .thenApply(
-            renewed -> {
-              if (renewed.getHeader().getRevision() < seen) {
-                checkHistory();
-              }
-              return Duration.ofSeconds(renewed.getTTL());
-            });
+        .thenApply(renewed -> {
+          if (renewed.getHeader().getRevision() < seen) {
+            checkHistory();
+          }
+          return Duration.ofSeconds(renewed.getTTL());
+        });
   }
 
   /// Gives [HistoryChanges] a linearizable response. An owner may send nothing but renewals, which

@@ -81,12 +81,8 @@ public final class KeySpace<K, V> {
   public CompletionStage<Optional<V>> get(K key) {
     return client
         .get(encode(key))
-        .thenApply(
-            found ->
-                found.getKvsList().stream()
-                    .findFirst()
-                    .map(KeyValue::getValue)
-                    .map(values::decode));
+        .thenApply(found ->
+            found.getKvsList().stream().findFirst().map(KeyValue::getValue).map(values::decode));
   }
 
   /// Writes one key.
@@ -195,16 +191,15 @@ public final class KeySpace<K, V> {
     var range = RangeRequest.newBuilder().setKey(from).setRangeEnd(KeyRange.endOfPrefix(prefix));
     return client
         .get(range.setLimit(limit).setRevision(revision).build())
-        .thenApply(
-            found -> {
-              long listed = revision == 0 ? found.getHeader().getRevision() : revision;
-              var items = found.getKvsList().stream().map(this::itemOf).toList();
-              if (!found.getMore()) {
-                return new Page<>(items, listed, null);
-              }
-              var next = found.getKvs(items.size() - 1).getKey().concat(KeyRange.ZERO_BYTE);
-              return new Page<>(items, listed, () -> page(next, limit, listed));
-            });
+        .thenApply(found -> {
+          long listed = revision == 0 ? found.getHeader().getRevision() : revision;
+          var items = found.getKvsList().stream().map(this::itemOf).toList();
+          if (!found.getMore()) {
+            return new Page<>(items, listed, null);
+          }
+          var next = found.getKvs(items.size() - 1).getKey().concat(KeyRange.ZERO_BYTE);
+          return new Page<>(items, listed, () -> page(next, limit, listed));
+        });
   }
 
   private Item<K, V> itemOf(KeyValue stored) {

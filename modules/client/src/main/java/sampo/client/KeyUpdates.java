@@ -169,13 +169,12 @@ final class KeyUpdates {
     var timer = inner.countDown(update.timeout);
     timer.thenCompose(over -> inner.countDown(GRACE)).thenRun(() -> update.timeOut(key));
     var forget = inner.calls().atClose(() -> close(update));
-    update.outcome.whenComplete(
-        (value, failure) -> {
-          timer.cancel(false);
-          forget.run();
-          remove(key, update);
-          inner.deliver(update.stage, value, failure);
-        });
+    update.outcome.whenComplete((value, failure) -> {
+      timer.cancel(false);
+      forget.run();
+      remove(key, update);
+      inner.deliver(update.stage, value, failure);
+    });
     update.stage.whenComplete((value, failure) -> update.outcome.cancel(false));
     if (isFirst) {
       round(key);
@@ -219,13 +218,12 @@ final class KeyUpdates {
     CompletableFuture.completedStage(updates)
         .thenCompose(all -> clientOf(all).get(key))
         .thenComposeAsync(found -> write(key, found, updates), callbacks)
-        .whenComplete(
-            (done, failure) -> {
-              if (failure != null) {
-                updates.forEach(one -> one.outcome.completeExceptionally(Failures.cause(failure)));
-              }
-              round(key);
-            });
+        .whenComplete((done, failure) -> {
+          if (failure != null) {
+            updates.forEach(one -> one.outcome.completeExceptionally(Failures.cause(failure)));
+          }
+          round(key);
+        });
   }
 
   private static SampoClient clientOf(List<Update<?>> updates) {
@@ -258,18 +256,17 @@ final class KeyUpdates {
         .ifRevision(key, before.map(KeyValue::getModRevision).orElse(0L))
         .put(put.build())
         .run()
-        .handle(
-            (response, failure) -> {
-              if (failure != null) {
-                writers.forEach(one -> one.outcome.completeExceptionally(Failures.cause(failure)));
-              } else if (response.getSucceeded()) {
-                steps.forEach(step -> step.report().run());
-              } else {
-                writers.forEach(KeyUpdates::notApplied);
-                return client.pauseForOthers();
-              }
-              return CompletableFuture.<Void>completedStage(null);
-            })
+        .handle((response, failure) -> {
+          if (failure != null) {
+            writers.forEach(one -> one.outcome.completeExceptionally(Failures.cause(failure)));
+          } else if (response.getSucceeded()) {
+            steps.forEach(step -> step.report().run());
+          } else {
+            writers.forEach(KeyUpdates::notApplied);
+            return client.pauseForOthers();
+          }
+          return CompletableFuture.<Void>completedStage(null);
+        })
         .thenCompose(next -> next);
   }
 

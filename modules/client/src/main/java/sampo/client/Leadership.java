@@ -42,12 +42,11 @@ public final class Leadership implements AutoCloseable {
   public CompletionStage<Void> proclaim(ByteString value) {
     return client
         .txn(LockRecipe.update(place.key(), place.revision(), value, place.lease()))
-        .thenAccept(
-            answer -> {
-              if (!answer.getSucceeded()) {
-                throw EtcdError.ELECTION_NOT_LEADER.exception();
-              }
-            });
+        .thenAccept(answer -> {
+          if (!answer.getSucceeded()) {
+            throw EtcdError.ELECTION_NOT_LEADER.exception();
+          }
+        });
   }
 
   /// Gives the leadership to the next candidate (`Resign` in etcd). Otherwise as

@@ -83,17 +83,16 @@ final class LockCall<T> {
     var forget = client.calls().atClose(() -> fail(new ClientException.Closed()));
     wait.thenRun(this::timeOver);
     limit.thenRun(() -> fail(notFree(obstacle)));
-    outcome.whenComplete(
-        (place, failure) -> {
-          wait.cancel(false);
-          limit.cancel(false);
-          forget.run();
-          if (failure == null) {
-            client.threads().callbacks().execute(() -> grant(place));
-          } else {
-            withdrawAndReport(Failures.cause(failure));
-          }
-        });
+    outcome.whenComplete((place, failure) -> {
+      wait.cancel(false);
+      limit.cancel(false);
+      forget.run();
+      if (failure == null) {
+        client.threads().callbacks().execute(() -> grant(place));
+      } else {
+        withdrawAndReport(Failures.cause(failure));
+      }
+    });
     stage.whenComplete((any, failure) -> withdrawIfAbandoned());
     return stage;
   }
@@ -226,13 +225,12 @@ final class LockCall<T> {
   private void report(Throwable failure) {
     failed
         .apply(failure)
-        .whenComplete(
-            (instead, reported) -> {
-              if (reported == null) {
-                stage.complete(instead);
-              } else {
-                stage.completeExceptionally(reported);
-              }
-            });
+        .whenComplete((instead, reported) -> {
+          if (reported == null) {
+            stage.complete(instead);
+          } else {
+            stage.completeExceptionally(reported);
+          }
+        });
   }
 }

@@ -124,16 +124,15 @@ final class LockWaiter {
     }
     var attempts = new AtomicInteger();
     create(attempts, session.orphans().isSuspected(queue))
-        .whenComplete(
-            (found, failure) -> {
-              if (failure == null) {
-                // A key that a retry finds may be that of an earlier attempt.
-                entered(found, found.before() != null && attempts.get() == 1);
-              } else {
-                depart();
-                fail(failure);
-              }
-            });
+        .whenComplete((found, failure) -> {
+          if (failure == null) {
+            // A key that a retry finds may be that of an earlier attempt.
+            entered(found, found.before() != null && attempts.get() == 1);
+          } else {
+            depart();
+            fail(failure);
+          }
+        });
   }
 
   /// Also a caller that has given up must know whether its key exists.
@@ -142,30 +141,28 @@ final class LockWaiter {
   ///   earlier call's value, and its deletion may be on the way.
   private CompletionStage<Ticket> create(AtomicInteger attempts, boolean replaces) {
     return retried(() -> attemptToCreate(attempts), session::isAlive)
-        .thenCompose(
-            response -> {
-              var found = Ticket.of(queue.directory(), session.lease(), response);
-              predecessor = queue.obstacleIn(response);
-              if (!replaces || found.before() == null) {
-                return CompletableFuture.completedStage(found);
-              }
-              var deletion = LockRecipe.leave(found.key(), found.revision());
-              return retried(() -> client.txn(deletion), session::isAlive)
-                  .thenCompose(done -> create(attempts, true));
-            });
+        .thenCompose(response -> {
+          var found = Ticket.of(queue.directory(), session.lease(), response);
+          predecessor = queue.obstacleIn(response);
+          if (!replaces || found.before() == null) {
+            return CompletableFuture.completedStage(found);
+          }
+          var deletion = LockRecipe.leave(found.key(), found.revision());
+          return retried(() -> client.txn(deletion), session::isAlive)
+              .thenCompose(done -> create(attempts, true));
+        });
   }
 
   private CompletionStage<TxnResponse> attemptToCreate(AtomicInteger attempts) {
     attempts.incrementAndGet();
     return client
         .txn(queue.enter(session.lease(), call.value()))
-        .whenComplete(
-            (response, failure) -> {
-              if (failure != null
-                  && Failures.cause(failure) instanceof ClientException.OutcomeUnknown) {
-                session.orphans().suspect(queue);
-              }
-            });
+        .whenComplete((response, failure) -> {
+          if (failure != null
+              && Failures.cause(failure) instanceof ClientException.OutcomeUnknown) {
+            session.orphans().suspect(queue);
+          }
+        });
   }
 
   private void entered(Ticket found, boolean isOfOthers) {
@@ -295,24 +292,22 @@ final class LockWaiter {
         () ->
             request
                 .get()
-                .whenComplete(
-                    (response, failure) -> {
-                      if (failure != null) {
-                        call.retriesAfter(failure);
-                      }
-                    }),
+                .whenComplete((response, failure) -> {
+                  if (failure != null) {
+                    call.retriesAfter(failure);
+                  }
+                }),
         client::pause,
         goesOn);
   }
 
   private <R> void proceed(CompletionStage<R> step, Consumer<R> next) {
     step.thenAccept(next)
-        .whenComplete(
-            (done, failure) -> {
-              if (failure != null) {
-                fail(failure);
-              }
-            });
+        .whenComplete((done, failure) -> {
+          if (failure != null) {
+            fail(failure);
+          }
+        });
   }
 
   private void fail(Throwable failure) {
@@ -450,20 +445,18 @@ final class LockWaiter {
   private CompletionStage<Void> attemptToRelease(AtomicBoolean mayBeDeleted) {
     return client
         .txn(LockRecipe.leave(key(), revision()))
-        .whenComplete(
-            (response, failure) -> {
-              if (failure != null && Retries.mayBeApplied(Failures.cause(failure))) {
-                mayBeDeleted.set(true);
-              }
-            })
-        .thenCompose(
-            response -> {
-              if (response.getSucceeded() || mayBeDeleted.get() || !session.isAlive()) {
-                return CompletableFuture.completedStage(null);
-              }
-              loss = DELETED;
-              return session.explainDeletion(this);
-            });
+        .whenComplete((response, failure) -> {
+          if (failure != null && Retries.mayBeApplied(Failures.cause(failure))) {
+            mayBeDeleted.set(true);
+          }
+        })
+        .thenCompose(response -> {
+          if (response.getSucceeded() || mayBeDeleted.get() || !session.isAlive()) {
+            return CompletableFuture.completedStage(null);
+          }
+          loss = DELETED;
+          return session.explainDeletion(this);
+        });
   }
 
   /// Releases the place, and blocks until it is [#gone], at most for the timeout of a request.
@@ -501,16 +494,15 @@ final class LockWaiter {
 
   private <R> void delete(Supplier<CompletionStage<R>> deletion) {
     retried(deletion, session::isAlive)
-        .whenComplete(
-            (done, failure) -> {
-              depart();
-              if (failure == null) {
-                deleted.complete(null);
-              } else {
-                session.replaced().thenCompose(opened -> deletion.get());
-                deleted.completeExceptionally(Failures.cause(failure));
-              }
-            });
+        .whenComplete((done, failure) -> {
+          depart();
+          if (failure == null) {
+            deleted.complete(null);
+          } else {
+            session.replaced().thenCompose(opened -> deletion.get());
+            deleted.completeExceptionally(Failures.cause(failure));
+          }
+        });
   }
 
   private void depart() {

@@ -188,11 +188,10 @@ final class MemberRouter implements Route {
     }
     lastSearchNanos.set(time.nanoTime());
     askAll()
-        .whenComplete(
-            (found, failure) -> {
-              searching.set(null);
-              mine.complete(failure == null && found);
-            });
+        .whenComplete((found, failure) -> {
+          searching.set(null);
+          mine.complete(failure == null && found);
+        });
     return mine;
   }
 
@@ -213,25 +212,22 @@ final class MemberRouter implements Route {
   private CompletionStage<Void> ask(MemberConnection connection, CompletableFuture<Boolean> first) {
     return connection
         .ready()
-        .thenCompose(
-            open -> {
-              if (!open) {
-                return CompletableFuture.<Void>completedFuture(null);
-              }
-              var members =
-                  read(connection, ClientRequest.of(MemberListRequest.getDefaultInstance()));
-              var status = read(connection, ClientRequest.of(StatusRequest.getDefaultInstance()));
-              return members.thenAcceptBoth(
-                  status,
-                  (list, said) -> {
-                    if (note(list, said)) {
-                      first.complete(true);
-                    } else {
-                      connection.markUnreachable(
-                          "is of another cluster than the members asked before");
-                    }
-                  });
-            })
+        .thenCompose(open -> {
+          if (!open) {
+            return CompletableFuture.<Void>completedFuture(null);
+          }
+          var members = read(connection, ClientRequest.of(MemberListRequest.getDefaultInstance()));
+          var status = read(connection, ClientRequest.of(StatusRequest.getDefaultInstance()));
+          return members.thenAcceptBoth(
+              status,
+              (list, said) -> {
+                if (note(list, said)) {
+                  first.complete(true);
+                } else {
+                  connection.markUnreachable("is of another cluster than the members asked before");
+                }
+              });
+        })
         .exceptionally(failure -> null);
   }
 
@@ -240,11 +236,10 @@ final class MemberRouter implements Route {
   /// @return false if the responses come from another cluster
   private boolean note(MemberListResponse list, StatusResponse status) {
     var before =
-        view.getAndUpdate(
-            known -> {
-              var base = known.isReplacedBy(list, status) ? ClusterView.EMPTY : known;
-              return base.knows(list.getHeader()) ? base.with(list).with(status) : known;
-            });
+        view.getAndUpdate(known -> {
+          var base = known.isReplacedBy(list, status) ? ClusterView.EMPTY : known;
+          return base.knows(list.getHeader()) ? base.with(list).with(status) : known;
+        });
     if (!before.knows(list.getHeader()) && !before.isReplacedBy(list, status)) {
       return false;
     }
@@ -259,21 +254,19 @@ final class MemberRouter implements Route {
   private <R> CompletionStage<R> read(MemberConnection connection, ClientRequest<R> request) {
     return connection
         .ask(request.kind(), request.bytes(), null, settings.attemptTimeout())
-        .thenApply(
-            answer -> {
-              if (answer instanceof AskProtocol.Refused refused) {
-                connection.refused(refused.error());
-              }
-              if (!(answer instanceof AskProtocol.Done done)) {
-                throw new IllegalStateException(connection + " answered " + answer);
-              }
-              try {
-                return request.parse(done.response());
-              } catch (InvalidProtocolBufferException malformed) {
-                throw new IllegalStateException(
-                    connection + " sent a malformed response", malformed);
-              }
-            });
+        .thenApply(answer -> {
+          if (answer instanceof AskProtocol.Refused refused) {
+            connection.refused(refused.error());
+          }
+          if (!(answer instanceof AskProtocol.Done done)) {
+            throw new IllegalStateException(connection + " answered " + answer);
+          }
+          try {
+            return request.parse(done.response());
+          } catch (InvalidProtocolBufferException malformed) {
+            throw new IllegalStateException(connection + " sent a malformed response", malformed);
+          }
+        });
   }
 
   @Override

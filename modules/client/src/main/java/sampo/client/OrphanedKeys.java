@@ -73,11 +73,10 @@ final class OrphanedKeys {
     return client
         .timeToLive(lease.lease(), true)
         .<Collection<ByteString>>thenApply(found -> found.getKeysList())
-        .exceptionallyCompose(
-            failure ->
-                Retries.isRetryable(Failures.cause(failure))
-                    ? CompletableFuture.failedStage(failure)
-                    : CompletableFuture.completedStage(suspected.keySet()));
+        .exceptionallyCompose(failure ->
+            Retries.isRetryable(Failures.cause(failure))
+                ? CompletableFuture.failedStage(failure)
+                : CompletableFuture.completedStage(suspected.keySet()));
   }
 
   private CompletionStage<Void> deleteOrphans(Collection<ByteString> keys) {

@@ -182,14 +182,13 @@ public final class RenewingSession extends Recipes implements AutoCloseable {
       opening = next;
     }
     Session.open(client(), inner(), ttl)
-        .whenComplete(
-            (session, failure) -> {
-              if (failure == null) {
-                opened(session, next);
-              } else {
-                notOpened(Failures.cause(failure), next);
-              }
-            });
+        .whenComplete((session, failure) -> {
+          if (failure == null) {
+            opened(session, next);
+          } else {
+            notOpened(Failures.cause(failure), next);
+          }
+        });
     return next;
   }
 
@@ -270,12 +269,11 @@ public final class RenewingSession extends Recipes implements AutoCloseable {
 
   private void tell(Consumer<Session> listener, Session session) {
     CompletableFuture.runAsync(() -> listener.accept(session), inner().threads().callbacks())
-        .whenComplete(
-            (done, failure) -> {
-              if (failure != null) {
-                LOGGER.warn("a listener of a renewing session has failed", Failures.cause(failure));
-              }
-            });
+        .whenComplete((done, failure) -> {
+          if (failure != null) {
+            LOGGER.warn("a listener of a renewing session has failed", Failures.cause(failure));
+          }
+        });
   }
 
   @Override
@@ -284,18 +282,15 @@ public final class RenewingSession extends Recipes implements AutoCloseable {
       return;
     }
     session()
-        .thenCompose(
-            session -> {
-              var place =
-                  new LockWaiter(session, call, call.queue().forCall(calls.incrementAndGet()));
-              return place.start().thenRun(() -> call.succeed(place));
-            })
-        .whenComplete(
-            (granted, failure) -> {
-              if (failure != null) {
-                retry(call, Failures.cause(failure));
-              }
-            });
+        .thenCompose(session -> {
+          var place = new LockWaiter(session, call, call.queue().forCall(calls.incrementAndGet()));
+          return place.start().thenRun(() -> call.succeed(place));
+        })
+        .whenComplete((granted, failure) -> {
+          if (failure != null) {
+            retry(call, Failures.cause(failure));
+          }
+        });
   }
 
   private void retry(LockCall<?> call, Throwable failure) {

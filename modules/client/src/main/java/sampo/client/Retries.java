@@ -25,15 +25,14 @@ final class Retries {
       BooleanSupplier goesOn) {
     return request
         .get()
-        .handle(
-            (answer, failure) -> {
-              if (failure == null) {
-                return CompletableFuture.completedStage(answer);
-              }
-              return isRetryable(Failures.cause(failure)) && goesOn.getAsBoolean()
-                  ? pause.get().thenCompose(passed -> of(request, pause, goesOn))
-                  : CompletableFuture.<R>failedStage(Failures.cause(failure));
-            })
+        .handle((answer, failure) -> {
+          if (failure == null) {
+            return CompletableFuture.completedStage(answer);
+          }
+          return isRetryable(Failures.cause(failure)) && goesOn.getAsBoolean()
+              ? pause.get().thenCompose(passed -> of(request, pause, goesOn))
+              : CompletableFuture.<R>failedStage(Failures.cause(failure));
+        })
         .thenCompose(next -> next);
   }
 

@@ -410,11 +410,10 @@ public final class SampoClient implements AutoCloseable {
   /// @param name as in [Session#campaign]
   public Source<KeyValue, NotUsed> observeLeader(String name) {
     return listAndWatch(name + "/")
-        .statefulMapConcat(
-            () -> {
-              var candidates = new Candidates();
-              return candidates::apply;
-            });
+        .statefulMapConcat(() -> {
+          var candidates = new Candidates();
+          return candidates::apply;
+        });
   }
 
   /// Passes the leaders of an election, as [#observeLeader(String)] has them, to a callback.

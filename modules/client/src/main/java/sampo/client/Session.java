@@ -54,14 +54,13 @@ public final class Session extends Recipes {
   static CompletionStage<Session> open(SampoClient client, InnerClient inner, Duration ttl) {
     return inner
         .openLease(ttl)
-        .thenApply(
-            keeper -> {
-              var session = new Session(client, inner, keeper);
-              keeper.ended().thenRun(inner.calls().atClose(keeper::end));
-              var history = inner.calls().history();
-              keeper.ended().thenRun(history.atChange(() -> session.endAfterRestore(ttl)));
-              return session;
-            });
+        .thenApply(keeper -> {
+          var session = new Session(client, inner, keeper);
+          keeper.ended().thenRun(inner.calls().atClose(keeper::end));
+          var history = inner.calls().history();
+          keeper.ended().thenRun(history.atChange(() -> session.endAfterRestore(ttl)));
+          return session;
+        });
   }
 
   private void tellOwners(LeaseKeeper.End end) {
@@ -90,18 +89,17 @@ public final class Session extends Recipes {
   CompletionStage<Void> explainDeletion(LockWaiter owner) {
     return inner()
         .timeToLive(lease(), false)
-        .handle(
-            (found, failure) -> {
-              if (failure == null && found.getTTL() < 0) {
-                expire();
-              } else if (!isLost()) {
-                LOGGER.warn(
-                    "the lock or leadership of \"{}\" is lost: its key \"{}\" was deleted",
-                    owner.queue().name(),
-                    owner.key().toStringUtf8());
-              }
-              return null;
-            });
+        .handle((found, failure) -> {
+          if (failure == null && found.getTTL() < 0) {
+            expire();
+          } else if (!isLost()) {
+            LOGGER.warn(
+                "the lock or leadership of \"{}\" is lost: its key \"{}\" was deleted",
+                owner.queue().name(),
+                owner.key().toStringUtf8());
+          }
+          return null;
+        });
   }
 
   /// Whether the session has ended, and not by its owner.
@@ -184,14 +182,13 @@ public final class Session extends Recipes {
     var place = new LockWaiter(this, call, call.queue());
     place
         .start()
-        .whenComplete(
-            (turn, failure) -> {
-              if (failure == null) {
-                call.succeed(place);
-              } else {
-                call.fail(failure);
-              }
-            });
+        .whenComplete((turn, failure) -> {
+          if (failure == null) {
+            call.succeed(place);
+          } else {
+            call.fail(failure);
+          }
+        });
   }
 
   SessionQueues queues() {

@@ -61,12 +61,11 @@ final class WatchRequests implements WatchSteps.Requests {
     var poll = new WatchPoll(numbered, received, maxWait, maxBytes);
     return calls
         .start(patient, route, ClientRequest.of(poll))
-        .whenComplete(
-            (events, failure) -> {
-              if (isClosed) {
-                route.endWatch(watch);
-              }
-            });
+        .whenComplete((events, failure) -> {
+          if (isClosed) {
+            route.endWatch(watch);
+          }
+        });
   }
 
   @Override

@@ -122,11 +122,10 @@ final class WatchSteps implements Updates<WatchUpdate> {
   @Override
   public CompletionStage<WatchUpdate> next() {
     return step(state)
-        .thenApply(
-            step -> {
-              state = step.next;
-              return step.update;
-            });
+        .thenApply(step -> {
+          state = step.next;
+          return step.update;
+        });
   }
 
   @Override
@@ -149,17 +148,16 @@ final class WatchSteps implements Updates<WatchUpdate> {
 
   private void seek(CompletableFuture<WatchUpdate> found) {
     next()
-        .whenComplete(
-            (update, failure) -> {
-              if (failure != null) {
-                found.completeExceptionally(Failures.cause(failure));
-              } else if (!(update instanceof WatchUpdate.Progress
-                  || update instanceof WatchUpdate.Interrupted)) {
-                found.complete(update);
-              } else if (!found.isDone()) {
-                seek(found);
-              }
-            });
+        .whenComplete((update, failure) -> {
+          if (failure != null) {
+            found.completeExceptionally(Failures.cause(failure));
+          } else if (!(update instanceof WatchUpdate.Progress
+              || update instanceof WatchUpdate.Interrupted)) {
+            found.complete(update);
+          } else if (!found.isDone()) {
+            seek(found);
+          }
+        });
   }
 
   private State firstChanges() {
@@ -181,11 +179,10 @@ final class WatchSteps implements Updates<WatchUpdate> {
 
   private CompletionStage<Step> step(State state) {
     return answer(state)
-        .handle(
-            (next, failure) ->
-                failure == null
-                    ? CompletableFuture.completedStage(unlessOutdated(next))
-                    : afterFailure(state, Failures.cause(failure)))
+        .handle((next, failure) ->
+            failure == null
+                ? CompletableFuture.completedStage(unlessOutdated(next))
+                : afterFailure(state, Failures.cause(failure)))
         .thenCompose(next -> next);
   }
 

@@ -106,15 +106,14 @@ final class WatchedPrefix<K, V> implements PrefixCache<K, V> {
     updates
         .next()
         .thenAcceptAsync(update -> apply(update, asked), steps)
-        .whenComplete(
-            (applied, failure) -> {
-              if (failure == null) {
-                ask(updates);
-              } else {
-                updates.close();
-                steps.execute(() -> rejected(Failures.cause(failure)));
-              }
-            });
+        .whenComplete((applied, failure) -> {
+          if (failure == null) {
+            ask(updates);
+          } else {
+            updates.close();
+            steps.execute(() -> rejected(Failures.cause(failure)));
+          }
+        });
   }
 
   private void apply(WatchUpdate update, long askedNanos) {

@@ -72,13 +72,12 @@ final class WithPekko {
   /// that the application has dropped.
   private static void closeWith(ActorSystem<?> system, WeakReference<ClientCalls> client) {
     SystemThreads.of(system)
-        .atEnd(
-            () -> {
-              var calls = client.get();
-              if (calls != null) {
-                calls.close();
-              }
-            });
+        .atEnd(() -> {
+          var calls = client.get();
+          if (calls != null) {
+            calls.close();
+          }
+        });
   }
 
   /// The largest message of a host's remoting.
@@ -109,14 +108,13 @@ final class WithPekko {
             .via(stop.flow())
             .mapAsync(1, next -> watch.deliver(next, callback).thenApply(no -> Done.getInstance()))
             .to(
-                Sink.onComplete(
-                    end -> {
-                      if (end.isSuccess()) {
-                        watch.close();
-                      } else {
-                        watch.fail(end.failed().get());
-                      }
-                    }))
+                Sink.onComplete(end -> {
+                  if (end.isSuccess()) {
+                    watch.close();
+                  } else {
+                    watch.fail(end.failed().get());
+                  }
+                }))
             .run(host.system());
       }
     } catch (IllegalStateException systemEnded) {

@@ -54,17 +54,16 @@ public final class AuthToken {
     // As a stage, so that an exception of the supplier also ends the login.
     CompletableFuture.completedStage(authenticate)
         .thenCompose(Supplier::get)
-        .whenComplete(
-            (issued, failure) -> {
-              synchronized (this) {
-                login = null;
-                if (failure == null) {
-                  set(issued);
-                }
-              }
-              boolean unused =
-                  failure == null ? mine.complete(issued) : mine.completeExceptionally(failure);
-            });
+        .whenComplete((issued, failure) -> {
+          synchronized (this) {
+            login = null;
+            if (failure == null) {
+              set(issued);
+            }
+          }
+          boolean unused =
+              failure == null ? mine.complete(issued) : mine.completeExceptionally(failure);
+        });
     return mine;
   }
 }

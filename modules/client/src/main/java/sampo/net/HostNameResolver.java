@@ -86,10 +86,8 @@ public final class HostNameResolver extends NameResolverProvider {
     @Override
     public void refresh() {
       var waiting = Objects.requireNonNull(listener);
-      executor.execute(
-          () ->
-              waiting.onResult(
-                  ResolutionResult.newBuilder().setAddressesOrError(lookUp()).build()));
+      executor.execute(() ->
+          waiting.onResult(ResolutionResult.newBuilder().setAddressesOrError(lookUp()).build()));
     }
 
     private StatusOr<List<EquivalentAddressGroup>> lookUp() {

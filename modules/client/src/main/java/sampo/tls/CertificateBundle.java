@@ -50,10 +50,9 @@ public record CertificateBundle(List<X509Certificate> certificates) {
 
   private boolean has(X509Certificate wanted) {
     return certificates.stream()
-        .anyMatch(
-            one ->
-                one.getPublicKey().equals(wanted.getPublicKey())
-                    && one.getSubjectX500Principal().equals(wanted.getSubjectX500Principal()));
+        .anyMatch(one ->
+            one.getPublicKey().equals(wanted.getPublicKey())
+                && one.getSubjectX500Principal().equals(wanted.getSubjectX500Principal()));
   }
 
   public boolean isEmpty() {

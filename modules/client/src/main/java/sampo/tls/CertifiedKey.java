@@ -76,10 +76,9 @@ public final class CertifiedKey {
     bundle
         .certificates()
         .sort(
-            Comparator.comparing(
-                one ->
-                    secret.keys().stream()
-                        .noneMatch(own -> new Credentials(List.of(one), own).match())));
+            Comparator.comparing(one ->
+                secret.keys().stream()
+                    .noneMatch(own -> new Credentials(List.of(one), own).match())));
     var read = Credentials.of(certificates.toString(), bundle, key.toString(), secret);
     return new CertifiedKey(read.chain(), read.key());
   }

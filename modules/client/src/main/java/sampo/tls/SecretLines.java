@@ -106,10 +106,9 @@ public final class SecretLines {
   private static int endOfBlock(List<String> lines, int first) {
     return BLOCKS.entrySet().stream()
         .filter(block -> block.getKey().matcher(lines.get(first)).lookingAt())
-        .flatMapToInt(
-            block ->
-                IntStream.range(first, lines.size())
-                    .filter(i -> lines.get(i).contains(block.getValue())))
+        .flatMapToInt(block ->
+            IntStream.range(first, lines.size())
+                .filter(i -> lines.get(i).contains(block.getValue())))
         .findFirst()
         .orElse(-1);
   }

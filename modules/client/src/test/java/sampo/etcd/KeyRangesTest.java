@@ -117,9 +117,8 @@ class KeyRangesTest {
       int at = probe;
       boolean expected =
           bounds.stream()
-              .anyMatch(
-                  bound ->
-                      bound.getFirst() <= at && (at < bound.getLast() || bound.getLast() == 0));
+              .anyMatch(bound ->
+                  bound.getFirst() <= at && (at < bound.getLast() || bound.getLast() == 0));
       assertThat(ranges.contains(key(at))).as("key %d", at).isEqualTo(expected);
     }
   }
@@ -134,11 +133,8 @@ class KeyRangesTest {
     var ends = Arbitraries.of("", "\0", "b", "c", "d", "e", "f");
     return Combinators.combine(keys, ends)
         .as(Range::new)
-        .filter(
-            range ->
-                range.end.isEmpty()
-                    || range.end.equals("\0")
-                    || range.key.compareTo(range.end) < 0);
+        .filter(range ->
+            range.end.isEmpty() || range.end.equals("\0") || range.key.compareTo(range.end) < 0);
   }
 
   @Provide

@@ -177,11 +177,10 @@ final class LiveTlsTest {
     var server = open("server");
     var client = open("client");
     ca.issue("renewed", "RSA", 2048, Duration.ofHours(3)).write(folder, "server");
-    await(
-        () -> {
-          assertThat(serverOfHandshake(server, client)).isEqualTo("CN=renewed,O=test");
-          assertThat(server.secondsToExpiry()).isCloseTo(3 * 3600, within(60.0));
-        });
+    await(() -> {
+      assertThat(serverOfHandshake(server, client)).isEqualTo("CN=renewed,O=test");
+      assertThat(server.secondsToExpiry()).isCloseTo(3 * 3600, within(60.0));
+    });
   }
 
   @Test

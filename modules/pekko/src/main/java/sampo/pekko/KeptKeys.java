@@ -60,12 +60,11 @@ final class KeptKeys {
           .client()
           .openSession(shared.timeToLive())
           .thenAccept(this::put)
-          .exceptionally(
-              failure -> {
-                warn(failure);
-                openLater();
-                return null;
-              });
+          .exceptionally(failure -> {
+            warn(failure);
+            openLater();
+            return null;
+          });
     }
   }
 
@@ -91,15 +90,14 @@ final class KeptKeys {
     return shared
         .client()
         .txn(puts(opened.lease()))
-        .whenComplete(
-            (answer, failure) -> {
-              if (failure == null) {
-                present.complete(null);
-              } else {
-                warn(failure);
-                opened.close();
-              }
-            })
+        .whenComplete((answer, failure) -> {
+          if (failure == null) {
+            present.complete(null);
+          } else {
+            warn(failure);
+            opened.close();
+          }
+        })
         .thenApply(written -> written.getHeader().getRevision());
   }
 
@@ -130,15 +128,14 @@ final class KeptKeys {
 
   private TxnRequest puts(long lease) {
     var txn = TxnRequest.newBuilder();
-    pairs.forEach(
-        (key, value) ->
-            txn.addSuccess(
-                RequestOp.newBuilder()
-                    .setRequestPut(
-                        PutRequest.newBuilder()
-                            .setKey(ByteString.copyFromUtf8(key))
-                            .setValue(ByteString.copyFromUtf8(value))
-                            .setLease(lease))));
+    pairs.forEach((key, value) ->
+        txn.addSuccess(
+            RequestOp.newBuilder()
+                .setRequestPut(
+                    PutRequest.newBuilder()
+                        .setKey(ByteString.copyFromUtf8(key))
+                        .setValue(ByteString.copyFromUtf8(value))
+                        .setLease(lease))));
     return txn.build();
   }
 

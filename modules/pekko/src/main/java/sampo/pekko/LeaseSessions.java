@@ -54,14 +54,13 @@ final class LeaseSessions {
     }
     var keys = reserve(client, new Scope(prefix, KeyRange.endOfPrefix(prefix), ttl), key);
     return keys.put(client, key, owner)
-        .exceptionallyCompose(
-            failure -> {
-              if (keys.hasOpened() || !isDenied(failure)) {
-                return CompletableFuture.failedStage(failure);
-              }
-              unreadable.add(prefix);
-              return take(client, prefix, key, owner, ttl);
-            });
+        .exceptionallyCompose(failure -> {
+          if (keys.hasOpened() || !isDenied(failure)) {
+            return CompletableFuture.failedStage(failure);
+          }
+          unreadable.add(prefix);
+          return take(client, prefix, key, owner, ttl);
+        });
   }
 
   private static boolean isDenied(Throwable failure) {

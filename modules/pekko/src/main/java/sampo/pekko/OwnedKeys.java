@@ -119,17 +119,15 @@ final class OwnedKeys {
     var range = RangeRequest.newBuilder().setKey(scope.key).setRangeEnd(scope.end);
     client
         .get(range.setCountOnly(true).build())
-        .thenCompose(
-            read ->
-                client
-                    .openSession(scope.ttl)
-                    .thenAccept(own -> begin(own, read.getHeader().getRevision())))
-        .exceptionally(
-            failure -> {
-              end(Optional.of(failure));
-              opened.completeExceptionally(failure);
-              return null;
-            });
+        .thenCompose(read ->
+            client
+                .openSession(scope.ttl)
+                .thenAccept(own -> begin(own, read.getHeader().getRevision())))
+        .exceptionally(failure -> {
+          end(Optional.of(failure));
+          opened.completeExceptionally(failure);
+          return null;
+        });
   }
 
   private void begin(Session own, long revision) {
@@ -154,12 +152,11 @@ final class OwnedKeys {
         .via(stopWatch.flow())
         .map(update -> apply(update, own))
         .to(
-            Sink.onComplete(
-                last -> {
-                  if (last.isFailure() && end(Optional.of(last.failed().get()))) {
-                    closeLater(own);
-                  }
-                }))
+            Sink.onComplete(last -> {
+              if (last.isFailure() && end(Optional.of(last.failed().get()))) {
+                closeLater(own);
+              }
+            }))
         .withAttributes(ActorAttributes.dispatcher("sampo.client.dispatcher"))
         .run(system);
   }
@@ -170,23 +167,21 @@ final class OwnedKeys {
   /// @return empty if another owner was faster
   CompletionStage<Optional<Holding>> put(SampoClient caller, ByteString key, ByteString owner) {
     return opened
-        .thenCompose(
-            own -> {
-              var put = PutRequest.newBuilder().setKey(key).setValue(owner).setLease(own.lease());
-              return caller
-                  .transaction()
-                  .ifCreated(key, 0)
-                  .put(put.build())
-                  .run()
-                  .thenApply(response -> own(own, key, response));
-            })
-        .whenComplete(
-            (holding, failure) -> {
-              synchronized (this) {
-                owners.endPut(key);
-              }
-              closeIfIdle();
-            });
+        .thenCompose(own -> {
+          var put = PutRequest.newBuilder().setKey(key).setValue(owner).setLease(own.lease());
+          return caller
+              .transaction()
+              .ifCreated(key, 0)
+              .put(put.build())
+              .run()
+              .thenApply(response -> own(own, key, response));
+        })
+        .whenComplete((holding, failure) -> {
+          synchronized (this) {
+            owners.endPut(key);
+          }
+          closeIfIdle();
+        });
   }
 
   private Optional<Holding> own(Session own, ByteString key, TxnResponse put) {
@@ -225,15 +220,14 @@ final class OwnedKeys {
         .ifRevision(key, revision)
         .delete(key)
         .run()
-        .whenComplete(
-            (response, failure) -> {
-              synchronized (this) {
-                deleting.remove(key);
-                if (failure == null) {
-                  owners.deleted(key, revision);
-                }
-              }
-            });
+        .whenComplete((response, failure) -> {
+          synchronized (this) {
+            deleting.remove(key);
+            if (failure == null) {
+              owners.deleted(key, revision);
+            }
+          }
+        });
   }
 
   private boolean endIfIdle() {

@@ -22,11 +22,10 @@ public final class RegisteredServices implements Extension {
         .settings()
         .config()
         .getObject(SERVICES)
-        .forEach(
-            (name, value) -> {
-              var address = address(name, String.valueOf(value.unwrapped()), application);
-              pairs.put(prefix + name + "/" + address, address);
-            });
+        .forEach((name, value) -> {
+          var address = address(name, String.valueOf(value.unwrapped()), application);
+          pairs.put(prefix + name + "/" + address, address);
+        });
     if (!pairs.isEmpty()) {
       var keys = KeptKeys.of(ClientSystem.get(application), pairs);
       CoordinatedShutdown.get(application)
@@ -51,11 +50,10 @@ public final class RegisteredServices implements Extension {
             .provider()
             .getDefaultAddress()
             .getHost()
-            .orElseThrow(
-                () ->
-                    new InvalidSettings(
-                        "%s.%s has no host, and the actor system no remoting"
-                            .formatted(SERVICES, service)))
+            .orElseThrow(() ->
+                new InvalidSettings(
+                    "%s.%s has no host, and the actor system no remoting"
+                        .formatted(SERVICES, service)))
         + address;
   }
 }

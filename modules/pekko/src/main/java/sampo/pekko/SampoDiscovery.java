@@ -59,17 +59,14 @@ public final class SampoDiscovery extends ServiceDiscovery {
     client
         .withTimeout(Duration.ofNanos(timeout.toNanos()))
         .get(all)
-        .whenComplete(
-            (found, failure) -> {
-              if (failure == null) {
-                resolved.success(resolved(lookup.serviceName(), found));
-              } else {
-                resolved.failure(
-                    isTimeout(failure)
-                        ? new DiscoveryTimeoutException(failure.getMessage())
-                        : failure);
-              }
-            });
+        .whenComplete((found, failure) -> {
+          if (failure == null) {
+            resolved.success(resolved(lookup.serviceName(), found));
+          } else {
+            resolved.failure(
+                isTimeout(failure) ? new DiscoveryTimeoutException(failure.getMessage()) : failure);
+          }
+        });
     return resolved.future();
   }
 

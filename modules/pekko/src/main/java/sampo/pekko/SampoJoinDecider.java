@@ -115,15 +115,14 @@ public final class SampoJoinDecider implements JoinDecider {
     var decision = Futures.<JoinDecision>promise();
     boolean mayForm = settings.newClusterEnabled() && haveResponded(found);
     (mayForm ? isFirst(found) : CompletableFuture.completedStage(false))
-        .whenComplete(
-            (first, failure) -> {
-              if (failure != null) {
-                noKeySince = null;
-                LOGGER.warn("cannot find out whether there is a cluster: {}", failure.toString());
-              }
-              decision.success(
-                  failure == null && first ? JoinSelf.getInstance() : KeepProbing.getInstance());
-            });
+        .whenComplete((first, failure) -> {
+          if (failure != null) {
+            noKeySince = null;
+            LOGGER.warn("cannot find out whether there is a cluster: {}", failure.toString());
+          }
+          decision.success(
+              failure == null && first ? JoinSelf.getInstance() : KeepProbing.getInstance());
+        });
     return decision.future();
   }
 
@@ -188,11 +187,10 @@ public final class SampoJoinDecider implements JoinDecider {
     return shared
         .client()
         .get(any)
-        .thenCompose(
-            keys ->
-                hasWaited(found, keys.getKvsCount() > 0)
-                    ? shared.client().openSession(shared.timeToLive()).thenCompose(this::putFirst)
-                    : CompletableFuture.completedStage(false));
+        .thenCompose(keys ->
+            hasWaited(found, keys.getKvsCount() > 0)
+                ? shared.client().openSession(shared.timeToLive()).thenCompose(this::putFirst)
+                : CompletableFuture.completedStage(false));
   }
 
   /// After a failure the key may be there. It ends with its session.
@@ -200,16 +198,15 @@ public final class SampoJoinDecider implements JoinDecider {
     return shared
         .client()
         .txn(first(session.lease()))
-        .handle(
-            (put, failure) -> {
-              boolean isFirst = failure == null && put.getSucceeded() && session.isAlive();
-              if (isFirst) {
-                forming = session;
-              } else {
-                session.close();
-              }
-              return isFirst;
-            });
+        .handle((put, failure) -> {
+          boolean isFirst = failure == null && put.getSucceeded() && session.isAlive();
+          if (isFirst) {
+            forming = session;
+          } else {
+            session.close();
+          }
+          return isFirst;
+        });
   }
 
   private TxnRequest first(long lease) {

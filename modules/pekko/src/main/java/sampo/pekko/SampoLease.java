@@ -194,9 +194,8 @@ public final class SampoLease extends Lease {
     if (isNew) {
       isFree(mine)
           .thenCompose(free -> free ? take() : CompletableFuture.completedStage(Optional.empty()))
-          .whenComplete(
-              (taken, failure) ->
-                  end(attempt, failure == null ? taken : Optional.empty(), failure));
+          .whenComplete((taken, failure) ->
+              end(attempt, failure == null ? taken : Optional.empty(), failure));
     }
     return mine.result;
   }
@@ -251,14 +250,13 @@ public final class SampoLease extends Lease {
     }
     if (grant == null && taken.isPresent()) {
       giveBack(taken.get())
-          .whenComplete(
-              (released, kept) -> {
-                if (kept == null) {
-                  attempt.ended.complete(true);
-                } else {
-                  attempt.ended.completeExceptionally(kept);
-                }
-              });
+          .whenComplete((released, kept) -> {
+            if (kept == null) {
+              attempt.ended.complete(true);
+            } else {
+              attempt.ended.completeExceptionally(kept);
+            }
+          });
     } else {
       attempt.ended.complete(true);
     }
@@ -289,21 +287,20 @@ public final class SampoLease extends Lease {
   private CompletionStage<Boolean> isFree(Callers callers) {
     return client
         .get(key)
-        .thenCompose(
-            found -> {
-              if (found.getKvsCount() == 0) {
-                return CompletableFuture.completedStage(true);
-              }
-              var theirs = found.getKvs(0);
-              if (user.mayReplace(theirs.getValue().toStringUtf8())) {
-                var deletion = client.transaction().ifRevision(key, theirs.getModRevision());
-                return deletion.delete(key).run().thenApply(deletedOrChanged -> true);
-              }
-              return user.followsHandOver()
-                  ? changesSoon(found.getHeader().getRevision(), callers)
-                      .thenApply(changed -> changed && user.isRunning())
-                  : CompletableFuture.completedStage(false);
-            });
+        .thenCompose(found -> {
+          if (found.getKvsCount() == 0) {
+            return CompletableFuture.completedStage(true);
+          }
+          var theirs = found.getKvs(0);
+          if (user.mayReplace(theirs.getValue().toStringUtf8())) {
+            var deletion = client.transaction().ifRevision(key, theirs.getModRevision());
+            return deletion.delete(key).run().thenApply(deletedOrChanged -> true);
+          }
+          return user.followsHandOver()
+              ? changesSoon(found.getHeader().getRevision(), callers)
+                  .thenApply(changed -> changed && user.isRunning())
+              : CompletableFuture.completedStage(false);
+        });
   }
 
   /// @return false also if the callers give up, or the watch fails: the key was taken when read

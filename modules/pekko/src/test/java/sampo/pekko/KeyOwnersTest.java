@@ -117,11 +117,10 @@ final class KeyOwnersTest {
     holding.stream()
         .filter(pair -> pair.getKey().equals(key))
         .findFirst()
-        .ifPresent(
-            pair -> {
-              holding.remove(pair);
-              owners.release(key, pair.getModRevision());
-            });
+        .ifPresent(pair -> {
+          holding.remove(pair);
+          owners.release(key, pair.getModRevision());
+        });
   }
 
   private void watch(int count) {
@@ -145,14 +144,13 @@ final class KeyOwnersTest {
     responses.forEach(pair -> kept.add(pair.getModRevision()));
     owners
         .garbage()
-        .forEach(
-            (key, revision) -> {
-              assertThat(kept).as("a key with an owner is no garbage").doesNotContain(revision);
-              if (store.containsKey(key) && store.get(key).getModRevision() == revision) {
-                delete(key);
-              }
-              owners.deleted(key, revision);
-            });
+        .forEach((key, revision) -> {
+          assertThat(kept).as("a key with an owner is no garbage").doesNotContain(revision);
+          if (store.containsKey(key) && store.get(key).getModRevision() == revision) {
+            delete(key);
+          }
+          owners.deleted(key, revision);
+        });
   }
 
   private void lose(KeyValue pair) {

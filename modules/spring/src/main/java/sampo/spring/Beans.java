@@ -91,12 +91,11 @@ final class Beans {
             Timer.builder("sampo.client.requests")
                 .description("The requests to Sampo, each with its waits and retries")
                 .withRegistry(registry);
-        client.observe(
-            operation ->
-                ended ->
-                    timers
-                        .withTags("operation", operation, "outcome", ended.outcome())
-                        .record(ended.duration()));
+        client.observe(operation ->
+            ended ->
+                timers
+                    .withTags("operation", operation, "outcome", ended.outcome())
+                    .record(ended.duration()));
       };
     }
 

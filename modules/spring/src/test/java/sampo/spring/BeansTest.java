@@ -27,12 +27,11 @@ final class BeansTest {
     member
         .application()
         .withPropertyValues("sampo.timeout=1h", "sampo.health-timeout=100ms")
-        .run(
-            context -> {
-              var health = context.getBean(HealthIndicator.class).health();
-              assertThat(health.getStatus()).isEqualTo(Status.DOWN);
-              assertThat(health.getDetails().get("error")).asString().contains(member.endpoint());
-            });
+        .run(context -> {
+          var health = context.getBean(HealthIndicator.class).health();
+          assertThat(health.getStatus()).isEqualTo(Status.DOWN);
+          assertThat(health.getDetails().get("error")).asString().contains(member.endpoint());
+        });
   }
 
   @Test
@@ -40,18 +39,17 @@ final class BeansTest {
     member
         .application()
         .withPropertyValues("sampo.timeout=100ms")
-        .run(
-            context -> {
-              var meters = new SimpleMeterRegistry();
-              context.getBeansOfType(MeterBinder.class).values().forEach(b -> b.bindTo(meters));
-              var client = context.getBean(SampoClient.class);
-              for (var key : new String[] {"a", "b"}) {
-                client.get(key).exceptionally(_ -> null).toCompletableFuture().join();
-              }
-              var timers = meters.get("sampo.client.requests").tag("operation", "RANGE");
-              assertThat(timers.tag("outcome", "NoMemberReachable").timer().count()).isEqualTo(2);
-              assertThat(meters.get("sampo.client.session.alive").gauge().value()).isZero();
-            });
+        .run(context -> {
+          var meters = new SimpleMeterRegistry();
+          context.getBeansOfType(MeterBinder.class).values().forEach(b -> b.bindTo(meters));
+          var client = context.getBean(SampoClient.class);
+          for (var key : new String[] {"a", "b"}) {
+            client.get(key).exceptionally(_ -> null).toCompletableFuture().join();
+          }
+          var timers = meters.get("sampo.client.requests").tag("operation", "RANGE");
+          assertThat(timers.tag("outcome", "NoMemberReachable").timer().count()).isEqualTo(2);
+          assertThat(meters.get("sampo.client.session.alive").gauge().value()).isZero();
+        });
   }
 
   @Test
@@ -60,13 +58,12 @@ final class BeansTest {
         .application()
         .withClassLoader(
             new FilteredClassLoader(HealthIndicator.class, MeterBinder.class, LockRegistry.class))
-        .run(
-            context ->
-                assertThat(context)
-                    .hasSingleBean(RenewingSession.class)
-                    .doesNotHaveBean(HealthIndicator.class)
-                    .doesNotHaveBean(MeterBinder.class)
-                    .doesNotHaveBean(LockRegistry.class));
+        .run(context ->
+            assertThat(context)
+                .hasSingleBean(RenewingSession.class)
+                .doesNotHaveBean(HealthIndicator.class)
+                .doesNotHaveBean(MeterBinder.class)
+                .doesNotHaveBean(LockRegistry.class));
   }
 
   @Test
@@ -83,30 +80,27 @@ final class BeansTest {
     member
         .application()
         .withPropertyValues("sampo.endpoints=")
-        .withInitializer(
-            context ->
-                ((BeanDefinitionRegistry) context)
-                    .registerBeanDefinition(
-                        "ownClient", new RootBeanDefinition(SampoClient.class, () -> client)))
+        .withInitializer(context ->
+            ((BeanDefinitionRegistry) context)
+                .registerBeanDefinition(
+                    "ownClient", new RootBeanDefinition(SampoClient.class, () -> client)))
         .withBean("ownSession", RenewingSession.class, () -> client.session(Duration.ofHours(1)))
         .withBean("ownLocks", LockRegistry.class, DefaultLockRegistry::new)
-        .run(
-            context ->
-                assertThat(context)
-                    .hasSingleBean(SampoClient.class)
-                    .hasSingleBean(RenewingSession.class)
-                    .hasSingleBean(LockRegistry.class)
-                    .hasSingleBean(HealthIndicator.class));
+        .run(context ->
+            assertThat(context)
+                .hasSingleBean(SampoClient.class)
+                .hasSingleBean(RenewingSession.class)
+                .hasSingleBean(LockRegistry.class)
+                .hasSingleBean(HealthIndicator.class));
   }
 
   @Test
   void aKeyWhoseTextMayDifferBetweenProcessesIsRejected() {
     member
         .application()
-        .run(
-            context ->
-                assertThatIllegalArgumentException()
-                    .isThrownBy(() -> context.getBean(LockRegistry.class).obtain(new Object()))
-                    .withMessageContaining("java.lang.Object"));
+        .run(context ->
+            assertThatIllegalArgumentException()
+                .isThrownBy(() -> context.getBean(LockRegistry.class).obtain(new Object()))
+                .withMessageContaining("java.lang.Object"));
   }
 }

@@ -61,12 +61,11 @@ final class SampoPropertiesTest {
     member
         .application()
         .withPropertyValues(property)
-        .run(
-            context -> {
-              assertThat(context).hasFailed();
-              assertThat(reportsOf(context.getStartupFailure()))
-                  .anySatisfy(text -> assertThat(text).contains(report));
-            });
+        .run(context -> {
+          assertThat(context).hasFailed();
+          assertThat(reportsOf(context.getStartupFailure()))
+              .anySatisfy(text -> assertThat(text).contains(report));
+        });
   }
 
   @ParameterizedTest
@@ -97,22 +96,20 @@ final class SampoPropertiesTest {
     member
         .application()
         .withPropertyValues("sampo.session-ttl=15")
-        .run(
-            context ->
-                assertThat(context.getBean(SampoProperties.class).sessionTtl())
-                    .isEqualTo(Duration.ofSeconds(15)));
+        .run(context ->
+            assertThat(context.getBean(SampoProperties.class).sessionTtl())
+                .isEqualTo(Duration.ofSeconds(15)));
   }
 
   private ApplicationContextRunner withVariables(Map<String, Object> variables) {
     var name = StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME;
     return member
         .application()
-        .withInitializer(
-            context ->
-                context
-                    .getEnvironment()
-                    .getPropertySources()
-                    .replace(name, new SystemEnvironmentPropertySource(name, variables)));
+        .withInitializer(context ->
+            context
+                .getEnvironment()
+                .getPropertySources()
+                .replace(name, new SystemEnvironmentPropertySource(name, variables)));
   }
 
   @Test
@@ -124,9 +121,8 @@ final class SampoPropertiesTest {
   @Test
   void aVariableCanSetAnySettingOfTheClient() {
     withVariables(Map.of("SAMPO_CLIENT_MAX_IN_FLIGHT", "0"))
-        .run(
-            context ->
-                assertThat(context).getFailure().hasMessageContaining("max-in-flight must be"));
+        .run(context ->
+            assertThat(context).getFailure().hasMessageContaining("max-in-flight must be"));
   }
 
   @Test
@@ -140,11 +136,10 @@ final class SampoPropertiesTest {
   private static Stream<String> names(String name, Class<?> type) {
     return type.isRecord()
         ? Stream.of(type.getRecordComponents())
-            .flatMap(
-                component ->
-                    names(
-                        name + "." + DataObjectPropertyName.toDashedForm(component.getName()),
-                        component.getType()))
+            .flatMap(component ->
+                names(
+                    name + "." + DataObjectPropertyName.toDashedForm(component.getName()),
+                    component.getType()))
         : Stream.of(name);
   }
 }

@@ -137,12 +137,11 @@ final class UninspectedSingletonsTest {
     member
         .application()
         .withBean(Worker.class)
-        .run(
-            context -> {
-              var client = context.getBean(SampoClient.class);
-              clients.add(client);
-              context.getBean(Worker.class).atEnd = () -> wasClosed.add(isClosed(client));
-            });
+        .run(context -> {
+          var client = context.getBean(SampoClient.class);
+          clients.add(client);
+          context.getBean(Worker.class).atEnd = () -> wasClosed.add(isClosed(client));
+        });
     assertThat(wasClosed).containsExactly(false);
     assertThat(clients).singleElement().matches(UninspectedSingletonsTest::isClosed);
   }
@@ -166,10 +165,9 @@ final class UninspectedSingletonsTest {
     member
         .application()
         .withUserConfiguration(Prototypes.class)
-        .run(
-            context ->
-                assertThat(SampoPropertiesTest.reportsOf(context.getStartupFailure()))
-                    .anyMatch(report -> report.contains("sampo-java")));
+        .run(context ->
+            assertThat(SampoPropertiesTest.reportsOf(context.getStartupFailure()))
+                .anyMatch(report -> report.contains("sampo-java")));
     assertThat(SampoPropertiesTest.reportsOf(new NoClassDefFoundError("another/Library")))
         .isEmpty();
   }

@@ -124,13 +124,12 @@ public final class BodyFlowControl implements Http2LocalFlowController {
     var active = context();
     active
         .executor()
-        .execute(
-            () -> {
-              if (connection.stream(stream.id()) == stream) {
-                var _ = handler.resetStream(active, stream.id(), error.code(), active.newPromise());
-                active.flush();
-              }
-            });
+        .execute(() -> {
+          if (connection.stream(stream.id()) == stream) {
+            var _ = handler.resetStream(active, stream.id(), error.code(), active.newPromise());
+            active.flush();
+          }
+        });
   }
 
   /// The context of gRPC's handler of the connection.
@@ -194,15 +193,14 @@ public final class BodyFlowControl implements Http2LocalFlowController {
   @Override
   public void initialWindowSize(int bytes) throws Http2Exception {
     windows.initialWindowSize(bytes);
-    connection.forEachActiveStream(
-        stream -> {
-          RequestBody body = stream.getProperty(bodyKey);
-          if (body != null) {
-            body.claimIfDue();
-          }
-          windows.incrementWindowSize(stream, 0);
-          return true;
-        });
+    connection.forEachActiveStream(stream -> {
+      RequestBody body = stream.getProperty(bodyKey);
+      if (body != null) {
+        body.claimIfDue();
+      }
+      windows.incrementWindowSize(stream, 0);
+      return true;
+    });
   }
 
   // -- the rest of the flow control is unchanged

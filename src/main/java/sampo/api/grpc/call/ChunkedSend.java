@@ -88,17 +88,16 @@ final class ChunkedSend implements ResponseStream<ByteBuf>, Caller.Chunks {
     var wait = connection.waits().begin(chunk.readableBytes(), false);
     var context = connection.context();
     var written = context.newPromise();
-    written.addListener(
-        done -> {
-          wait.end();
-          if (done.isSuccess()) {
-            // Not within Netty's flow control, which is writing now.
-            EventLoopExecutor.laterOf(call).execute(this::written);
-          } else {
-            // The stream was reset or the connection closed, and gRPC cancels the call.
-            cancel();
-          }
-        });
+    written.addListener(done -> {
+      wait.end();
+      if (done.isSuccess()) {
+        // Not within Netty's flow control, which is writing now.
+        EventLoopExecutor.laterOf(call).execute(this::written);
+      } else {
+        // The stream was reset or the connection closed, and gRPC cancels the call.
+        cancel();
+      }
+    });
     var _ =
         connection.handler().encoder().writeData(context, stream.id(), chunk, 0, false, written);
     context.channel().flush();

@@ -42,11 +42,10 @@ public final class Diversion {
     this.held = new HeldConnections(member.time(), member.withdrawal());
     member
         .withdrawal()
-        .onChange(
-            _ -> {
-              connections.clear();
-              checkEndlessCalls(member.withdrawal().count());
-            });
+        .onChange(_ -> {
+          connections.clear();
+          checkEndlessCalls(member.withdrawal().count());
+        });
   }
 
   /// Notes a new connection, before its HTTP/2 handler is added.
@@ -122,14 +121,13 @@ public final class Diversion {
     Runnable again = () -> checkEndlessCalls(withdrawal);
     var _ = member.time().schedule(member.limits().electionTimeout(), Runnable::run, again);
     connections.keySet().removeIf(connection -> !connection.context().channel().isActive());
-    endless.forEach(
-        (call, before) -> {
-          var connection = call.connection();
-          // Younger calls were sent away in vain. Renewals end whenever they fail.
-          if (connection != null && (before < withdrawal || call.rpc().isRenewal())) {
-            connection.context().executor().execute(() -> endIfItGains(call, connection));
-          }
-        });
+    endless.forEach((call, before) -> {
+      var connection = call.connection();
+      // Younger calls were sent away in vain. Renewals end whenever they fail.
+      if (connection != null && (before < withdrawal || call.rpc().isRenewal())) {
+        connection.context().executor().execute(() -> endIfItGains(call, connection));
+      }
+    });
   }
 
   /// The Go client logs in before each stream, which this member cannot serve. It then gives a

@@ -193,13 +193,12 @@ final class RequestBody implements Uploads.Transport {
     connection
         .context()
         .executor()
-        .execute(
-            () -> {
-              if (call != null) {
-                call.reject(status);
-              }
-              connection.resetLater(stream, Http2Error.NO_ERROR);
-            });
+        .execute(() -> {
+          if (call != null) {
+            call.reject(status);
+          }
+          connection.resetLater(stream, Http2Error.NO_ERROR);
+        });
   }
 
   /// Returns the memory of the current message.

@@ -220,11 +220,10 @@ final class StreamCall<Q extends Message, R extends Message>
 
   private void onRoomFound() {
     EventLoopExecutor.laterOf(call)
-        .execute(
-            () -> {
-              awaitsRoom = false;
-              resume();
-            });
+        .execute(() -> {
+          awaitsRoom = false;
+          resume();
+        });
   }
 
   @Override

@@ -62,11 +62,10 @@ public final class RowPins {
       var found = new byte[1][];
       if (cursor != null) {
         cursor.seek(key);
-        cursor.visit(
-            (row, value) -> {
-              found[0] = Arrays.equals(row, key) ? value : null;
-              return false;
-            });
+        cursor.visit((row, value) -> {
+          found[0] = Arrays.equals(row, key) ? value : null;
+          return false;
+        });
       }
       return found[0];
     }

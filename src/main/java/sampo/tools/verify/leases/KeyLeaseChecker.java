@@ -86,24 +86,21 @@ final class KeyLeaseChecker {
     eventHistory
         .events()
         .filter(event -> event.getType() == Event.EventType.DELETE)
-        .forEach(
-            event ->
-                deletionsByRevision.merge(
-                    event.getKv().getModRevision(), List.of(event), KeyLeaseChecker::concat));
-    deletionsByRevision.forEach(
-        (revision, deletions) -> {
-          var leases = new TreeSet<Long>();
-          deletions.forEach(event -> leases.add(event.getPrevKv().getLease()));
-          if (leases.size() > 1 || leases.contains(0L)) {
-            List<String> keys =
-                deletions.stream().map(event -> name(event.getKv().getKey())).toList();
-            report(
-                KEY_HAS_LAST_LEASE,
-                "the end of a lease",
-                "deleted at %d %s, which belong to the leases %s (0 is none)"
-                    .formatted(revision, keys, leases));
-          }
-        });
+        .forEach(event ->
+            deletionsByRevision.merge(
+                event.getKv().getModRevision(), List.of(event), KeyLeaseChecker::concat));
+    deletionsByRevision.forEach((revision, deletions) -> {
+      var leases = new TreeSet<Long>();
+      deletions.forEach(event -> leases.add(event.getPrevKv().getLease()));
+      if (leases.size() > 1 || leases.contains(0L)) {
+        List<String> keys = deletions.stream().map(event -> name(event.getKv().getKey())).toList();
+        report(
+            KEY_HAS_LAST_LEASE,
+            "the end of a lease",
+            "deleted at %d %s, which belong to the leases %s (0 is none)"
+                .formatted(revision, keys, leases));
+      }
+    });
   }
 
   private static List<Event> concat(List<Event> some, List<Event> more) {

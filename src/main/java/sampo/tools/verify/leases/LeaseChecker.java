@@ -100,13 +100,12 @@ public final class LeaseChecker {
         .events()
         .map(Event::getKv)
         .filter(pair -> pair.getLease() == lease.id() && pair.getModRevision() > over)
-        .forEach(
-            pair ->
-                report(
-                    LEASE_TAKES_ITS_KEYS,
-                    lease,
-                    "ended by %d and was given %s at %d"
-                        .formatted(over, pair.getKey().toStringUtf8(), pair.getModRevision())));
+        .forEach(pair ->
+            report(
+                LEASE_TAKES_ITS_KEYS,
+                lease,
+                "ended by %d and was given %s at %d"
+                    .formatted(over, pair.getKey().toStringUtf8(), pair.getModRevision())));
   }
 
   /// Returns the store revisions in the responses to the revocation of a lease.
@@ -139,16 +138,13 @@ public final class LeaseChecker {
         .filter(confirmed -> confirmed.sent() < nanos)
         .mapToLong(confirmed -> confirmed.sent() + confirmed.ttl().toNanos())
         .max()
-        .ifPresent(
-            due -> {
-              if (nanos < due) {
-                long early = Duration.ofNanos(due - nanos).toMillis();
-                report(
-                    LEASE_NOT_ENDED_EARLY,
-                    lease,
-                    what + " " + early + " ms before the end of its TTL");
-              }
-            });
+        .ifPresent(due -> {
+          if (nanos < due) {
+            long early = Duration.ofNanos(due - nanos).toMillis();
+            report(
+                LEASE_NOT_ENDED_EARLY, lease, what + " " + early + " ms before the end of its TTL");
+          }
+        });
   }
 
   /// Returns when a client first knew that the lease had ended.
@@ -171,9 +167,8 @@ public final class LeaseChecker {
     lease
         .operations(LeaseOperation.Confirmed.class)
         .filter(confirmed -> confirmed.sent() > knownEnd)
-        .forEach(
-            confirmed ->
-                report(LEASE_ENDS_FOR_GOOD, lease, "had ended and was renewed: " + confirmed));
+        .forEach(confirmed ->
+            report(LEASE_ENDS_FOR_GOOD, lease, "had ended and was renewed: " + confirmed));
   }
 
   /// A keep-alive stream stays open when a lease ends. A member that stops may close the stream,
@@ -182,10 +177,8 @@ public final class LeaseChecker {
     lease
         .operations(LeaseOperation.Granted.class)
         .filter(granted -> granted.ttl().compareTo(granted.requestedTtl()) < 0)
-        .forEach(
-            granted ->
-                report(
-                    LEASE_NOT_SHORTER_THAN_ASKED, lease, "is shorter than requested: " + granted));
+        .forEach(granted ->
+            report(LEASE_NOT_SHORTER_THAN_ASKED, lease, "is shorter than requested: " + granted));
     lease
         .operations(LeaseOperation.StreamClosed.class)
         .filter(closed -> closed.status().equals("NOT_FOUND") || closed.status().equals("OK"))
@@ -195,16 +188,14 @@ public final class LeaseChecker {
 
   private void checkRevoked(LeaseHistory lease) {
     revocations(lease)
-        .forEach(
-            revision ->
-                keysAt(lease, revision)
-                    .forEach(
-                        pair ->
-                            report(
-                                LEASE_TAKES_ITS_KEYS,
-                                lease,
-                                "was revoked by %d and has %s"
-                                    .formatted(revision, pair.getKey().toStringUtf8()))));
+        .forEach(revision ->
+            keysAt(lease, revision)
+                .forEach(pair ->
+                    report(
+                        LEASE_TAKES_ITS_KEYS,
+                        lease,
+                        "was revoked by %d and has %s"
+                            .formatted(revision, pair.getKey().toStringUtf8()))));
   }
 
   private void report(Guarantee guarantee, LeaseHistory lease, String what) {

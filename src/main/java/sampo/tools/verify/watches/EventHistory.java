@@ -24,11 +24,10 @@ public final class EventHistory {
   /// Merges the events that several members sent. If two of them differ, the first one counts.
   public static EventHistory of(Stream<Event> received) {
     var revisions = new TreeMap<Long, Map<ByteString, Event>>();
-    received.forEach(
-        event ->
-            revisions
-                .computeIfAbsent(event.getKv().getModRevision(), _ -> new LinkedHashMap<>())
-                .merge(event.getKv().getKey(), event, EventHistory::withPrevious));
+    received.forEach(event ->
+        revisions
+            .computeIfAbsent(event.getKv().getModRevision(), _ -> new LinkedHashMap<>())
+            .merge(event.getKv().getKey(), event, EventHistory::withPrevious));
     var eventHistory = new EventHistory();
     revisions.values().forEach(position -> position.values().forEach(eventHistory::add));
     return eventHistory;

@@ -51,13 +51,12 @@ public final class EventHistoryChecker {
   public void judge(EventHistory eventHistory, List<KeyValue> pairs) {
     var state = new HashMap<ByteString, KeyValue>();
     eventHistory.events().forEach(event -> judge(event, state));
-    pairs.forEach(
-        pair -> {
-          KeyValue expected = state.remove(pair.getKey());
-          if (!pair.equals(expected)) {
-            report(NEVER_WRONG, "ends with " + expected + " but the store has " + pair);
-          }
-        });
+    pairs.forEach(pair -> {
+      KeyValue expected = state.remove(pair.getKey());
+      if (!pair.equals(expected)) {
+        report(NEVER_WRONG, "ends with " + expected + " but the store has " + pair);
+      }
+    });
     state
         .values()
         .forEach(

@@ -23,11 +23,10 @@ final class EventLoopExecutorTest {
     var heavy = new EventLoopExecutor(loop, time);
     var sent = new AtomicInteger();
     for (int i = 0; i < 200; i++) {
-      heavy.execute(
-          () -> {
-            time.advance(Duration.ofNanos(EventLoops.TURN_NANOS / 10));
-            sent.incrementAndGet();
-          });
+      heavy.execute(() -> {
+        time.advance(Duration.ofNanos(EventLoops.TURN_NANOS / 10));
+        sent.incrementAndGet();
+      });
     }
     var before = new CompletableFuture<Integer>();
     new EventLoopExecutor(loop, time).execute(() -> before.complete(sent.get()));

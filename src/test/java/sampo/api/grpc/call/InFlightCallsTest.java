@@ -18,11 +18,10 @@ final class InFlightCallsTest {
   private FutureTask<Boolean> shutdown() {
     inFlight.begin();
     var waiting =
-        new FutureTask<>(
-            () -> {
-              inFlight.await(() -> false, time.nanoTime() + GRACE.toNanos());
-              return true;
-            });
+        new FutureTask<>(() -> {
+          inFlight.await(() -> false, time.nanoTime() + GRACE.toNanos());
+          return true;
+        });
     time.schedule(Duration.ZERO, Thread::startVirtualThread, waiting);
     time.advance(Duration.ZERO);
     return waiting;

@@ -146,11 +146,10 @@ public final class CompactionChecker {
   /// Returns the newest revision that was known when an operation was sent.
   private long knownBefore(Operation operation) {
     return endedBefore(operation)
-        .flatMapToLong(
-            other ->
-                other.outcome() instanceof Outcome.Answered(var response)
-                    ? LongStream.of(revision(response))
-                    : LongStream.empty())
+        .flatMapToLong(other ->
+            other.outcome() instanceof Outcome.Answered(var response)
+                ? LongStream.of(revision(response))
+                : LongStream.empty())
         .max()
         .orElse(NEVER);
   }
@@ -185,21 +184,18 @@ public final class CompactionChecker {
     transcript
         .received()
         .filter(received -> received.response().getCompactRevision() != 0)
-        .filter(
-            received ->
-                attempts.stream()
-                    .noneMatch(
-                        attempt ->
-                            attempt.call() <= received.nanos()
-                                && revisionOf(attempt) == received.response().getCompactRevision()))
-        .forEach(
-            received ->
-                violations.accept(
-                    new Violation(
-                        KEPT_BY_COMPACTIONS,
-                        transcript.who(),
-                        "received a compaction that no client had requested: "
-                            + received.response().getCompactRevision())));
+        .filter(received ->
+            attempts.stream()
+                .noneMatch(attempt ->
+                    attempt.call() <= received.nanos()
+                        && revisionOf(attempt) == received.response().getCompactRevision()))
+        .forEach(received ->
+            violations.accept(
+                new Violation(
+                    KEPT_BY_COMPACTIONS,
+                    transcript.who(),
+                    "received a compaction that no client had requested: "
+                        + received.response().getCompactRevision())));
   }
 
   private void report(Guarantee guarantee, Operation operation, String why) {

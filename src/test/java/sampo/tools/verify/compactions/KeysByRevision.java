@@ -32,13 +32,12 @@ final class KeysByRevision {
   void differences(List<Operation> reads, BiConsumer<Operation, String> report) {
     reads.stream()
         .sorted(Comparator.comparingLong(KeysByRevision::at))
-        .forEach(
-            read -> {
-              replayTo(at(read));
-              if (!List.copyOf(pairs.values()).equals(found(read))) {
-                report.accept(read, "where there was " + pairs.values());
-              }
-            });
+        .forEach(read -> {
+          replayTo(at(read));
+          if (!List.copyOf(pairs.values()).equals(found(read))) {
+            report.accept(read, "where there was " + pairs.values());
+          }
+        });
   }
 
   private static long at(Operation read) {

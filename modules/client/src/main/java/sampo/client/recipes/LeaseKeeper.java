@@ -123,15 +123,14 @@ public final class LeaseKeeper {
     var unused =
         context
             .renew(lease, ttl.dividedBy(RENEWALS))
-            .whenComplete(
-                (renewed, failure) -> {
-                  lastFailure = failure;
-                  if (failure == null) {
-                    renewed(sent, renewed);
-                  } else {
-                    context.after(ttl.dividedBy(KEPT_BACK * RENEWALS), () -> renew(ttl));
-                  }
-                });
+            .whenComplete((renewed, failure) -> {
+              lastFailure = failure;
+              if (failure == null) {
+                renewed(sent, renewed);
+              } else {
+                context.after(ttl.dividedBy(KEPT_BACK * RENEWALS), () -> renew(ttl));
+              }
+            });
   }
 
   private void renewed(long sentNanos, Duration ttl) {

@@ -107,14 +107,13 @@ public final class ClientWriter {
     var unused =
         register
             .get()
-            .whenComplete(
-                (writer, failure) -> {
-                  if (failure == null) {
-                    mine.id.complete(writer);
-                  } else {
-                    current.compareAndSet(mine, null);
-                    mine.id.completeExceptionally(Failures.cause(failure));
-                  }
-                });
+            .whenComplete((writer, failure) -> {
+              if (failure == null) {
+                mine.id.complete(writer);
+              } else {
+                current.compareAndSet(mine, null);
+                mine.id.completeExceptionally(Failures.cause(failure));
+              }
+            });
   }
 }

@@ -43,10 +43,9 @@ final class ChunkedResponse {
     request
         .apply(new AskProtocol.NextChunk(chunk.transfer(), received.size()).toByteString())
         .thenAccept(this::add)
-        .exceptionally(
-            failure -> {
-              whole.completeExceptionally(failure);
-              return null;
-            });
+        .exceptionally(failure -> {
+          whole.completeExceptionally(failure);
+          return null;
+        });
   }
 }

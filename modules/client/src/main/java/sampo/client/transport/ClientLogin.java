@@ -123,22 +123,18 @@ public final class ClientLogin {
       int attempt) {
     var used = token.last();
     return ask.apply(used.orElse(null))
-        .thenCompose(
-            answer -> {
-              if (used.isPresent()
-                  && answer instanceof AskProtocol.Done
-                  && CHECKED.contains(kind)) {
-                servedNanos = time.nanoTime();
-              }
-              return attempt < ATTEMPTS && mayHelp(kind, answer, attempt)
-                  ? renew(used, authenticate)
-                      .thenCompose(
-                          refusal ->
-                              refusal.isEmpty()
-                                  ? ask(kind, ask, authenticate, attempt + 1)
-                                  : CompletableFuture.completedStage(refusal.get()))
-                  : CompletableFuture.completedStage(answer);
-            });
+        .thenCompose(answer -> {
+          if (used.isPresent() && answer instanceof AskProtocol.Done && CHECKED.contains(kind)) {
+            servedNanos = time.nanoTime();
+          }
+          return attempt < ATTEMPTS && mayHelp(kind, answer, attempt)
+              ? renew(used, authenticate)
+                  .thenCompose(refusal ->
+                      refusal.isEmpty()
+                          ? ask(kind, ask, authenticate, attempt + 1)
+                          : CompletableFuture.completedStage(refusal.get()))
+              : CompletableFuture.completedStage(answer);
+        });
   }
 
   /// Whether the request may succeed with a new token, or once more without one.
@@ -172,16 +168,15 @@ public final class ClientLogin {
     token.invalidate(used);
     return token
         .get(() -> authenticate.apply(request).thenApply(ClientLogin::tokenOf))
-        .handle(
-            (renewed, failure) -> {
-              if (failure == null) {
-                return Optional.empty();
-              }
-              if (Failures.cause(failure) instanceof Rejected rejected) {
-                return Optional.of(rejected.answer);
-              }
-              throw new CompletionException(new MemberConnection.NotSent(failure));
-            });
+        .handle((renewed, failure) -> {
+          if (failure == null) {
+            return Optional.empty();
+          }
+          if (Failures.cause(failure) instanceof Rejected rejected) {
+            return Optional.of(rejected.answer);
+          }
+          throw new CompletionException(new MemberConnection.NotSent(failure));
+        });
   }
 
   /// A member has responded to a login without a token.

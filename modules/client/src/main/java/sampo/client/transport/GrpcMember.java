@@ -157,14 +157,13 @@ public final class GrpcMember
             () -> ask(AskProtocol.Kind.STATUS, ByteString.EMPTY, null, null, timeout),
             threads.own())
         .thenCompose(asked -> asked)
-        .handle(
-            (answer, failure) -> {
-              if (failure != null) {
-                channel.resetConnectBackoff();
-                return GrpcFailures.explain(failure, timeout);
-              }
-              return stateOf(answer);
-            });
+        .handle((answer, failure) -> {
+          if (failure != null) {
+            channel.resetConnectBackoff();
+            return GrpcFailures.explain(failure, timeout);
+          }
+          return stateOf(answer);
+        });
   }
 
   private MemberConnection.State stateOf(AskProtocol.Answer answer) {
@@ -251,12 +250,11 @@ public final class GrpcMember
   /// The check of a reachable member tells no version if auth is enabled.
   private void learnVersion(@Nullable String token, Duration timeout) {
     ask(AskProtocol.Kind.STATUS, ByteString.EMPTY, token, null, timeout)
-        .thenAccept(
-            answer -> {
-              if (answer instanceof AskProtocol.Done done) {
-                hasLeader(done.response());
-              }
-            });
+        .thenAccept(answer -> {
+          if (answer instanceof AskProtocol.Done done) {
+            hasLeader(done.response());
+          }
+        });
   }
 
   @Override
@@ -268,12 +266,10 @@ public final class GrpcMember
   @Override
   public CompletionStage<AskProtocol.Answer> status(Duration timeout) {
     return ask(AskProtocol.Kind.STATUS, ByteString.EMPTY, null, null, timeout)
-        .thenApply(
-            answer ->
-                answer instanceof AskProtocol.Refused refused
-                        && refused.error() != EtcdError.NO_LEADER
-                    ? new AskProtocol.Done(ByteString.EMPTY)
-                    : answer);
+        .thenApply(answer ->
+            answer instanceof AskProtocol.Refused refused && refused.error() != EtcdError.NO_LEADER
+                ? new AskProtocol.Done(ByteString.EMPTY)
+                : answer);
   }
 
   @Override

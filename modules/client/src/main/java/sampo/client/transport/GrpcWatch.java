@@ -164,23 +164,22 @@ final class GrpcWatch extends ClientCall.Listener<WatchResponse> {
   private void askStatus(CompletableFuture<AskProtocol.Answer> answer, Duration timeout) {
     member
         .status(timeout)
-        .whenComplete(
-            (status, failure) -> {
-              if (!leave(answer)) {
-                return;
-              }
-              boolean serves = status instanceof AskProtocol.Done;
-              if (serves && !mayHaveOldToken()) {
-                answer.complete(nothingNew());
-                return;
-              }
-              close();
-              if (serves) {
-                answer.completeExceptionally(Status.DEADLINE_EXCEEDED.asRuntimeException());
-              } else {
-                ClientThreads.complete(answer, status, failure);
-              }
-            });
+        .whenComplete((status, failure) -> {
+          if (!leave(answer)) {
+            return;
+          }
+          boolean serves = status instanceof AskProtocol.Done;
+          if (serves && !mayHaveOldToken()) {
+            answer.complete(nothingNew());
+            return;
+          }
+          close();
+          if (serves) {
+            answer.completeExceptionally(Status.DEADLINE_EXCEEDED.asRuntimeException());
+          } else {
+            ClientThreads.complete(answer, status, failure);
+          }
+        });
   }
 
   /// A restored etcd neither creates a watcher for a token from before, nor rejects it.

@@ -187,18 +187,17 @@ public final class MemberConnection {
       return others;
     }
     find()
-        .whenComplete(
-            (found, failure) -> {
-              state.set(failure == null ? found : silent(knockTimeout));
-              if (isReachable()) {
-                wasReachable = true;
-                reason = null;
-              } else if (failure != null && !wasReachable) {
-                explain();
-              }
-              checking.set(null);
-              mine.complete(isReachable());
-            });
+        .whenComplete((found, failure) -> {
+          state.set(failure == null ? found : silent(knockTimeout));
+          if (isReachable()) {
+            wasReachable = true;
+            reason = null;
+          } else if (failure != null && !wasReachable) {
+            explain();
+          }
+          checking.set(null);
+          mine.complete(isReachable());
+        });
     return mine;
   }
 
@@ -219,15 +218,13 @@ public final class MemberConnection {
       var unused =
           transport
               .explain(knockTimeout)
-              .thenAccept(
-                  found -> {
-                    reason = found.orElse(null);
-                    if (found.isPresent()) {
-                      state.updateAndGet(
-                          known -> known instanceof Unreachable ? found.get() : known);
-                    }
-                    isExplaining.set(false);
-                  });
+              .thenAccept(found -> {
+                reason = found.orElse(null);
+                if (found.isPresent()) {
+                  state.updateAndGet(known -> known instanceof Unreachable ? found.get() : known);
+                }
+                isExplaining.set(false);
+              });
     }
   }
 
@@ -282,20 +279,17 @@ public final class MemberConnection {
       return CompletableFuture.failedFuture(new IllegalStateException(this + " is not reachable"));
     }
     return ask.apply(reachable.server)
-        .thenCompose(
-            first ->
-                ChunkedResponse.of(
-                    first, next -> chunk(reachable.server, next, timeout, isAwaited)))
-        .whenComplete(
-            (answer, failure) -> {
-              if (reachable.server.needsLeader() && isWithoutLeader(answer)) {
-                state.compareAndSet(before, new Unreachable("knows no leader"));
-              } else if (failure == null) {
-                answered(reachable.server);
-              } else {
-                state.compareAndSet(before, silent(timeout));
-              }
-            });
+        .thenCompose(first ->
+            ChunkedResponse.of(first, next -> chunk(reachable.server, next, timeout, isAwaited)))
+        .whenComplete((answer, failure) -> {
+          if (reachable.server.needsLeader() && isWithoutLeader(answer)) {
+            state.compareAndSet(before, new Unreachable("knows no leader"));
+          } else if (failure == null) {
+            answered(reachable.server);
+          } else {
+            state.compareAndSet(before, silent(timeout));
+          }
+        });
   }
 
   private CompletionStage<AskProtocol.Answer> chunk(

@@ -13,6 +13,7 @@ import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -121,7 +122,7 @@ final class PeerPortCheck {
         names.add(address.getCanonicalHostName());
       }
       names.remove(host);
-      return names;
+      return Collections.unmodifiableSet(names);
     } catch (UnknownHostException unknown) {
       return Set.of();
     }

@@ -82,11 +82,10 @@ public final class RemotingMember implements MemberConnection.Transport {
     }
     return CompletableFuture.supplyAsync(
             new PeerPortCheck(address, timeout, config)::runFirst, threads.callbacks())
-        .thenCompose(
-            reason -> {
-              isChecked = reason.isEmpty();
-              return isChecked ? identify(timeout) : CompletableFuture.completedStage(reason.get());
-            });
+        .thenCompose(reason -> {
+          isChecked = reason.isEmpty();
+          return isChecked ? identify(timeout) : CompletableFuture.completedStage(reason.get());
+        });
   }
 
   private CompletionStage<MemberConnection.State> identify(Duration timeout) {
@@ -99,16 +98,15 @@ public final class RemotingMember implements MemberConnection.Transport {
   public CompletionStage<Optional<MemberConnection.Unreachable>> explain(Duration timeout) {
     return CompletableFuture.supplyAsync(
             new PeerPortCheck(address, timeout, config)::run, threads.callbacks())
-        .thenApply(
-            reason -> {
-              if (reason.isPresent()) {
-                return reason;
-              }
-              if (config.getBoolean("sampo.client.try-other-host-names")) {
-                tryOtherNames(timeout);
-              }
-              return Optional.of(new MemberConnection.Unreachable(noWayBack(timeout)));
-            })
+        .thenApply(reason -> {
+          if (reason.isPresent()) {
+            return reason;
+          }
+          if (config.getBoolean("sampo.client.try-other-host-names")) {
+            tryOtherNames(timeout);
+          }
+          return Optional.of(new MemberConnection.Unreachable(noWayBack(timeout)));
+        })
         .exceptionally(unclear -> Optional.empty());
   }
 
@@ -146,12 +144,11 @@ public final class RemotingMember implements MemberConnection.Transport {
         new Address(address.protocol(), address.system(), host, address.getPort().orElseThrow());
     asker
         .identify(other + AskProtocol.PATH, timeout)
-        .thenAccept(
-            identity -> {
-              if (identity.getActorRef().isPresent()) {
-                advertised = other;
-              }
-            });
+        .thenAccept(identity -> {
+          if (identity.getActorRef().isPresent()) {
+            advertised = other;
+          }
+        });
   }
 
   private MemberConnection.State stateOf(ActorIdentity identity) {
@@ -160,17 +157,15 @@ public final class RemotingMember implements MemberConnection.Transport {
         identity.correlationId() instanceof AskProtocol.Announcement announced
             && announced.capabilities().contains(Capability.RECEIVER_IN_REQUEST);
     return server
-        .<MemberConnection.State>map(
-            actor ->
-                new MemberConnection.Reachable(
-                    new Server(asker, actor, takesReceiver), threads.time().nanoTime()))
-        .orElseGet(
-            () ->
-                new MemberConnection.Unreachable(
-                    "is not that of a Sampo member, or of one whose secret or TLS this application"
-                        + " lacks (sampo.client.peer-secret-file). A contact point needs the peer"
-                        + " port, which is 2380 by default. A member that is still starting"
-                        + " responds like this too"));
+        .<MemberConnection.State>map(actor ->
+            new MemberConnection.Reachable(
+                new Server(asker, actor, takesReceiver), threads.time().nanoTime()))
+        .orElseGet(() ->
+            new MemberConnection.Unreachable(
+                "is not that of a Sampo member, or of one whose secret or TLS this application"
+                    + " lacks (sampo.client.peer-secret-file). A contact point needs the peer"
+                    + " port, which is 2380 by default. A member that is still starting"
+                    + " responds like this too"));
   }
 
   @Override

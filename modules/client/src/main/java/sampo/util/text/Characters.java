@@ -82,12 +82,11 @@ public final class Characters {
   /// nothing.
   public static List<String> overlooked(String value) {
     var found = new ArrayList<String>();
-    KINDS.forEach(
-        (kind, name) -> {
-          if (kind.matcher(value).find()) {
-            found.add(name);
-          }
-        });
+    KINDS.forEach((kind, name) -> {
+      if (kind.matcher(value).find()) {
+        found.add(name);
+      }
+    });
     return found;
   }
 }

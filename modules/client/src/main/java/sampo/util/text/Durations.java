@@ -19,10 +19,8 @@ public final class Durations {
   public static Duration parse(String text) {
     String problem = text.matches("[+-]?[\\d.]+") ? "needs a unit, as in" : "is not a time such as";
     return tryParse(text)
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "'%s' %s 30s, 1h30m, 7d or 2w".formatted(text, problem)));
+        .orElseThrow(() ->
+            new IllegalArgumentException("'%s' %s 30s, 1h30m, 7d or 2w".formatted(text, problem)));
   }
 
   /// Empty if the text is no duration, or exceeds the 292 years that Go can represent.

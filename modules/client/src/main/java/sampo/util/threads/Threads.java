@@ -51,9 +51,8 @@ public final class Threads {
   private static Thread thread(String name, Runnable task) {
     var thread = new Thread(task, name);
     thread.setDaemon(true);
-    thread.setUncaughtExceptionHandler(
-        (failed, failure) ->
-            LOGGER.error("{} failed, another thread takes over", failed.getName(), failure));
+    thread.setUncaughtExceptionHandler((failed, failure) ->
+        LOGGER.error("{} failed, another thread takes over", failed.getName(), failure));
     return thread;
   }
 }

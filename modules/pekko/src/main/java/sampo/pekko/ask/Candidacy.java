@@ -57,12 +57,11 @@ final class Candidacy {
 
   private Behavior<Message> waiting() {
     var campaign = session.campaign(command.name(), command.value()).toCompletableFuture();
-    campaign.whenComplete(
-        (won, failure) -> {
-          if (!campaign.isCancelled()) {
-            self.tell(failure == null ? new Won(won) : new Failed(Failures.cause(failure)));
-          }
-        });
+    campaign.whenComplete((won, failure) -> {
+      if (!campaign.isCancelled()) {
+        self.tell(failure == null ? new Won(won) : new Failed(Failures.cause(failure)));
+      }
+    });
     return Behaviors.receive(Message.class)
         .onMessage(Won.class, won -> owning(won.leadership))
         .onMessage(Failed.class, this::rejected)

@@ -105,9 +105,8 @@ final class KeyOrder {
       return Stream.concat(
           inside.values().stream(),
           spans.entrySet().stream()
-              .filter(
-                  other ->
-                      span.contains(other.getKey().from()) || other.getKey().contains(span.from()))
+              .filter(other ->
+                  span.contains(other.getKey().from()) || other.getKey().contains(span.from()))
               .map(Map.Entry::getValue));
     }
   }
@@ -148,11 +147,10 @@ final class KeyOrder {
 
   private @Nullable Turn latestBefore(Turn turn) {
     return turn.uses.stream()
-        .flatMap(
-            use ->
-                use.isExclusive
-                    ? Stream.concat(exclusive.overlapping(use.keys), shared.overlapping(use.keys))
-                    : exclusive.overlapping(use.keys))
+        .flatMap(use ->
+            use.isExclusive
+                ? Stream.concat(exclusive.overlapping(use.keys), shared.overlapping(use.keys))
+                : exclusive.overlapping(use.keys))
         .map(others -> others.lower(turn))
         .filter(Objects::nonNull)
         .max(BY_ARRIVAL)

@@ -158,9 +158,8 @@ final class Requests {
     return CompletableFuture.completedFuture(request)
         .thenApply(own -> own.waitingBytes == 0 ? client : client.withTimeout(timeLeft(own)))
         .thenCompose(call)
-        .handle(
-            (response, failure) ->
-                new Outcome<>(response, failure == null ? null : Failures.cause(failure)));
+        .handle((response, failure) ->
+            new Outcome<>(response, failure == null ? null : Failures.cause(failure)));
   }
 
   /// Continues in the store actor.

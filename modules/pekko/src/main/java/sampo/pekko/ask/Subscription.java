@@ -83,11 +83,10 @@ final class Subscription {
     watch = client.subscribe(confirmed, done -> {});
     watch
         .ended()
-        .exceptionally(
-            failure -> {
-              self.tell(new Failed(own, Failures.cause(failure)));
-              return null;
-            });
+        .exceptionally(failure -> {
+          self.tell(new Failed(own, Failures.cause(failure)));
+          return null;
+        });
     return Behaviors.same();
   }
 

@@ -36,16 +36,15 @@ final class CallOrder {
             ? attempt(call::get)
             : earlier.thenComposeAsync(none -> call.get(), executor);
     var result = new CompletableFuture<T>();
-    started.whenComplete(
-        (value, failure) -> {
-          last.remove(persistenceId, ended);
-          ended.complete(null);
-          if (failure == null) {
-            result.complete(value);
-          } else {
-            result.completeExceptionally(Failures.cause(failure));
-          }
-        });
+    started.whenComplete((value, failure) -> {
+      last.remove(persistenceId, ended);
+      ended.complete(null);
+      if (failure == null) {
+        result.complete(value);
+      } else {
+        result.completeExceptionally(Failures.cause(failure));
+      }
+    });
     return result;
   }
 

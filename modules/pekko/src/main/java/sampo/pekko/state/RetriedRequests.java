@@ -35,24 +35,23 @@ record RetriedRequests(Time time, Executor executor, Duration retryFor) {
       Supplier<CompletionStage<R>> request, long start, long backoff, @Nullable Throwable earlier) {
     return request
         .get()
-        .exceptionallyCompose(
-            wrapped -> {
-              var failure = Failures.cause(wrapped);
-              var reported = earlier instanceof ClientException.OutcomeUnknown ? earlier : failure;
-              var delay = Duration.ofMillis(ThreadLocalRandom.current().nextLong(backoff) + 1);
-              if (!isTransient(failure)
-                  || delay.plusNanos(time.nanoTime() - start).compareTo(retryFor) > 0) {
-                return CompletableFuture.failedFuture(reported);
-              }
-              // The cause may be a wrong setting, which the application should not wait for.
-              if (earlier == null && failure instanceof ClientException.NoMemberReachable) {
-                LOG.warn("retrying a request for a durable state: {}", failure.getMessage());
-              }
-              long next = BACKOFF_MILLIS.after(backoff);
-              var due = new CompletableFuture<Void>();
-              time.schedule(delay, executor, () -> due.complete(null));
-              return due.thenCompose(passed -> send(request, start, next, reported));
-            });
+        .exceptionallyCompose(wrapped -> {
+          var failure = Failures.cause(wrapped);
+          var reported = earlier instanceof ClientException.OutcomeUnknown ? earlier : failure;
+          var delay = Duration.ofMillis(ThreadLocalRandom.current().nextLong(backoff) + 1);
+          if (!isTransient(failure)
+              || delay.plusNanos(time.nanoTime() - start).compareTo(retryFor) > 0) {
+            return CompletableFuture.failedFuture(reported);
+          }
+          // The cause may be a wrong setting, which the application should not wait for.
+          if (earlier == null && failure instanceof ClientException.NoMemberReachable) {
+            LOG.warn("retrying a request for a durable state: {}", failure.getMessage());
+          }
+          long next = BACKOFF_MILLIS.after(backoff);
+          var due = new CompletableFuture<Void>();
+          time.schedule(delay, executor, () -> due.complete(null));
+          return due.thenCompose(passed -> send(request, start, next, reported));
+        });
   }
 
   private static boolean isTransient(Throwable failure) {

@@ -48,11 +48,10 @@ public final class SampoStateStore
         () ->
             states
                 .get(persistenceId)
-                .thenApply(
-                    found ->
-                        new GetObjectResult<>(
-                            Optional.ofNullable(found.value().getOrElse(() -> null)),
-                            found.revision())));
+                .thenApply(found ->
+                    new GetObjectResult<>(
+                        Optional.ofNullable(found.value().getOrElse(() -> null)),
+                        found.revision())));
   }
 
   /// Writes a state.
@@ -62,9 +61,8 @@ public final class SampoStateStore
   @Override
   public CompletionStage<Done> upsertObject(
       String persistenceId, long revision, Object value, String tag) {
-    return CallOrder.attempt(
-        () ->
-            order.submit(persistenceId, states.prepareUpsert(persistenceId, revision, value, tag)));
+    return CallOrder.attempt(() ->
+        order.submit(persistenceId, states.prepareUpsert(persistenceId, revision, value, tag)));
   }
 
   /// Replaces a state by a tombstone, which keeps its revision and its tag.

@@ -61,11 +61,10 @@ final class ScalaStateStore
   @Override
   public Future<Done> upsertObject(String id, long revision, Object value, String tag) {
     return FutureConverters.asScala(
-        CallOrder.attempt(
-            () -> {
-              var upsert = states.prepareUpsert(id, revision, value, tag);
-              return order.submit(id, () -> unlessStale(id, revision, upsert));
-            }));
+        CallOrder.attempt(() -> {
+          var upsert = states.prepareUpsert(id, revision, value, tag);
+          return order.submit(id, () -> unlessStale(id, revision, upsert));
+        }));
   }
 
   @Override
@@ -73,13 +72,12 @@ final class ScalaStateStore
     Supplier<CompletionStage<Done>> deletion =
         () ->
             unlessStale(id, revision, () -> states.delete(id, revision))
-                .whenComplete(
-                    (done, failure) -> {
-                      if (failure != null && revision > 0) {
-                        failedDeletions.put(id, revision);
-                        LOG.error("the deletion of {} has failed", id, Failures.cause(failure));
-                      }
-                    });
+                .whenComplete((done, failure) -> {
+                  if (failure != null && revision > 0) {
+                    failedDeletions.put(id, revision);
+                    LOG.error("the deletion of {} has failed", id, Failures.cause(failure));
+                  }
+                });
     return FutureConverters.asScala(order.submit(id, deletion));
   }
 
@@ -92,16 +90,15 @@ final class ScalaStateStore
 
   private CompletionStage<Done> unlessStale(
       String id, long revision, Supplier<CompletionStage<Done>> write) {
-    return CallOrder.attempt(
-        () -> {
-          if (Long.valueOf(revision - 1).equals(failedDeletions.get(id))) {
-            throw new IllegalStateException(
-                ("cannot write revision %d of %s, because the deletion before it has failed; read"
-                        + " the state again")
-                    .formatted(revision, id));
-          }
-          return write.get();
-        });
+    return CallOrder.attempt(() -> {
+      if (Long.valueOf(revision - 1).equals(failedDeletions.get(id))) {
+        throw new IllegalStateException(
+            ("cannot write revision %d of %s, because the deletion before it has failed; read"
+                    + " the state again")
+                .formatted(revision, id));
+      }
+      return write.get();
+    });
   }
 
   @Override

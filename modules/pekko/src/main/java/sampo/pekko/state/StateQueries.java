@@ -62,13 +62,12 @@ final class StateQueries {
     var list =
         client
             .listAndWatch(codec.prefix())
-            .map(
-                update -> {
-                  if (update instanceof WatchUpdate.Interrupted interrupted) {
-                    throw interrupted.cause();
-                  }
-                  return update;
-                })
+            .map(update -> {
+              if (update instanceof WatchUpdate.Interrupted interrupted) {
+                throw interrupted.cause();
+              }
+              return update;
+            })
             .takeWhile(
                 update -> !(update instanceof WatchUpdate.Listed last && last.isLast()), true);
     return changesIn(list, tag, offset);

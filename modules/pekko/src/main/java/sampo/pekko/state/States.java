@@ -82,14 +82,13 @@ final class States {
       return client.delete(codec.key(id)).thenApply(deleted -> Done.done());
     }
     return read(id)
-        .thenCompose(
-            found -> {
-              var tombstone = next(id, revision, found.map(StoredState::tag).orElse(""), null);
-              if (revisionOf(found) != revision - 1) {
-                throw conflict(id, tombstone, found);
-              }
-              return write(id, tombstone);
-            });
+        .thenCompose(found -> {
+          var tombstone = next(id, revision, found.map(StoredState::tag).orElse(""), null);
+          if (revisionOf(found) != revision - 1) {
+            throw conflict(id, tombstone, found);
+          }
+          return write(id, tombstone);
+        });
   }
 
   private StoredState next(String id, long revision, String tag, @Nullable Payload payload) {
