@@ -110,6 +110,15 @@ abstract class LeaseRules {
   }
 
   @Test
+  void anOwnerIsNotRefusedByTheKeyThatItIsStillReleasing() {
+    var lease = lease("one");
+    for (int round = 0; round < 10; round++) {
+      assertThat(get(lease.acquire())).isTrue();
+      var _ = lease.release();
+    }
+  }
+
+  @Test
   void anOwnerIsToldOnceThatItsLeaseIsLost() {
     var lease = lease("one");
     assertThat(get(lease.acquire(noteLoss()))).isTrue();

@@ -12,12 +12,15 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.coordination.lease.javadsl.Lease;
 import org.apache.pekko.coordination.lease.javadsl.LeaseProvider;
+import org.apache.pekko.remote.RemoteActorRefProvider;
+import org.apache.pekko.remote.transport.ThrottlerTransportAdapter;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import sampo.client.Application;
 import sampo.client.TinyCluster;
 import sampo.client.TinyMember;
@@ -42,6 +45,7 @@ final class ResolverLeaseTest {
     settings.put("pekko.coordination.lease.sampo.lease-operation-timeout", "60 s");
     settings.put("pekko.coordinated-shutdown.run-by-actor-system-terminate", "off");
     settings.put(RESOLVER + "stable-after", "1 h");
+    settings.put("pekko.remote.artery.advanced.test-mode", "on");
   }
 
   @AfterEach
@@ -118,6 +122,86 @@ final class ResolverLeaseTest {
     await().until(() -> !Cluster.get(first).state().getUnreachable().isEmpty());
 
     assertThat(done(lease(first, NAME).acquire())).isFalse();
+  }
+
+  /// Cuts the link between two nodes, or restores it, and waits until both know.
+  @SuppressWarnings(
+      "deprecation") // The test mode of Artery takes the commands of classic remoting.
+  private static void link(ActorSystem<Void> one, ActorSystem<Void> other, boolean isUp) {
+    var mode =
+        isUp
+            ? ThrottlerTransportAdapter.unthrottledThrottleMode()
+            : ThrottlerTransportAdapter.blackholeThrottleMode();
+    for (var ends : List.of(List.of(one, other), List.of(other, one))) {
+      var provider = ((ActorSystemImpl) ends.getFirst().classicSystem()).provider();
+      ((RemoteActorRefProvider) provider)
+          .transport()
+          .managementCommand(
+              new ThrottlerTransportAdapter.SetThrottle(
+                  ends.getLast().address(), ThrottlerTransportAdapter.bothDirection(), mode));
+    }
+    for (var node : List.of(one, other)) {
+      await().until(() -> Cluster.get(node).state().getUnreachable().isEmpty() == isUp);
+    }
+  }
+
+  /// The resolver checks the lease when it decides, and then asks for it.
+  private static boolean wins(ActorSystem<Void> node) {
+    return lease(node, NAME).checkLease() || done(lease(node, NAME).acquire());
+  }
+
+  @Test
+  void aLoserThatReachesTheWinnerAgainDoesNotTakeItOver() {
+    var winner = alone();
+    var loser = beside(winner);
+    link(winner, loser, false);
+    assertThat(lease(loser, NAME).checkLease()).isFalse();
+    assertThat(wins(winner)).isTrue();
+    link(winner, loser, true);
+
+    assertThat(done(lease(loser, NAME).acquire())).isFalse();
+    assertThat(lease(winner, NAME).checkLease()).isTrue();
+  }
+
+  /// The side that asks late still downs the nodes of its earlier decision.
+  @Test
+  void ofTwoSidesThatHaveDecidedOnlyTheFirstToAskWins() {
+    var first = alone();
+    var second = beside(first);
+    link(first, second, false);
+    assertThat(List.of(first, second)).noneMatch(node -> lease(node, NAME).checkLease());
+    link(first, second, true);
+
+    assertThat(done(lease(first, NAME).acquire())).isTrue();
+    assertThat(done(lease(second, NAME).acquire())).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLoserIsRefusedAlsoWhenTheWinnerHasEnded(boolean hadTheLeaseBefore) {
+    var winner = alone();
+    var loser = beside(winner);
+    var client = ClientSystem.get(loser).client();
+    assertThat(!hadTheLeaseBefore || wins(winner)).isTrue();
+    link(winner, loser, false);
+    assertThat(wins(winner)).isTrue();
+    await().until(() -> done(client.get("pekko/leases/" + NAME + "/downed")).getCount() == 1);
+
+    Applications.stop(winner);
+    await().until(() -> done(client.get("pekko/leases/" + NAME)).getCount() == 0);
+
+    assertThat(wins(loser)).isFalse();
+    assertThat(wins(alone())).isTrue();
+  }
+
+  @Test
+  void theSectionOfTheResolverTakesNoLongHeartbeatIntervalFromTheOther() {
+    settings.put("pekko.coordination.lease.sampo.heartbeat-interval", "12 s");
+    var lease =
+        LeaseProvider.get(applications.start(settings))
+            .getLease(NAME, "pekko.coordination.lease.sampo-resolver", "owner");
+
+    assertThat(done(lease.acquire())).isTrue();
   }
 
   /// Both sides of a partition of one data center can reach it.

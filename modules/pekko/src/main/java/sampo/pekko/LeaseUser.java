@@ -1,15 +1,19 @@
 package sampo.pekko;
 
+import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.coordination.lease.LeaseSettings;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
+import sampo.client.SampoClient;
+import sampo.pekko.OwnedKeys.Holding;
 
 /// The user of a [SampoLease]. Pekko's resolver, singletons and shards each need more than the
 /// contract of a lease, and only its name tells them apart. The defaults are that contract alone.
@@ -41,6 +45,17 @@ interface LeaseUser {
   /// The time within which this user asks again after a timeout, if it still wants the lease.
   default Duration retriesWithin(Duration operationTimeout) {
     return operationTimeout;
+  }
+
+  /// Called by `checkLease`, with its result. Must not block.
+  default void hasChecked(SampoClient client, ByteString key, boolean isHeld) {}
+
+  /// Runs an attempt to get the lease, with any conditions of this user.
+  ///
+  /// @return empty if the lease is refused
+  default CompletionStage<Optional<Holding>> acquire(
+      SampoClient client, ByteString key, Supplier<CompletionStage<Optional<Holding>>> attempt) {
+    return attempt.get();
   }
 
   /// Whether this user may take the lease away from an owner.

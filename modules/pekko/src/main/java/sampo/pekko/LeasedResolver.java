@@ -1,22 +1,44 @@
 package sampo.pekko;
 
+import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.cluster.UniqueAddress;
 import org.apache.pekko.coordination.lease.LeaseSettings;
+import sampo.client.SampoClient;
+import sampo.pekko.OwnedKeys.Holding;
 
 /// The split-brain resolver with the strategy `lease-majority`. It asks once, and downs its own
 /// side if it is refused. After a decision it keeps the lease for `release-after`, so the lease of
 /// an earlier decision must not refuse the next one, unless its owner is on the other side.
-record LeasedResolver(ExtendedActorSystem application) implements LeaseUser {
+///
+/// A lease that is short and passes on cannot alone refuse the side that has lost. [DownedNodes]
+/// does that.
+final class LeasedResolver implements LeaseUser {
 
   private static final String RESOLVER = "pekko.cluster.split-brain-resolver.";
 
   /// Members grant no shorter lease.
   private static final Duration SHORTEST = Duration.ofSeconds(2);
+
+  private final ExtendedActorSystem application;
+
+  /// The nodes that were unreachable at the resolver's last decision. It may ask for the lease
+  /// seconds later, and then downs these, even if they can be reached again.
+  private volatile Set<String> toDown = Set.of();
+
+  private LeasedResolver(ExtendedActorSystem application) {
+    this.application = application;
+  }
 
   static Optional<LeaseUser> of(LeaseSettings lease, ExtendedActorSystem application) {
     if (!application.settings().HasCluster()) {
@@ -41,6 +63,64 @@ record LeasedResolver(ExtendedActorSystem application) implements LeaseUser {
   @Override
   public Duration retriesWithin(Duration operationTimeout) {
     return Duration.ZERO;
+  }
+
+  /// The resolver checks the lease at each decision, and only then. If it has the lease already, it
+  /// downs the nodes without another call.
+  @Override
+  public void hasChecked(SampoClient client, ByteString key, boolean isHeld) {
+    var cluster = Cluster.get(application);
+    toDown =
+        cluster.state().getUnreachable().stream()
+            .filter(node -> node.dataCenter().equals(cluster.selfDataCenter()))
+            .map(node -> name(node.uniqueAddress()))
+            .collect(Collectors.toSet());
+    if (isHeld) {
+      var unused = downed(client, key).addUnlessListed(toDown);
+    }
+  }
+
+  /// A node that is listed leaves the lease alone, which the winning side may need again.
+  @Override
+  public CompletionStage<Optional<Holding>> acquire(
+      SampoClient client, ByteString key, Supplier<CompletionStage<Optional<Holding>>> attempt) {
+    var downed = downed(client, key);
+    var nodes = toDown;
+    return downed
+        .addUnlessListed(Set.of())
+        .thenCompose(
+            may -> may ? attempt.get() : CompletableFuture.completedStage(Optional.empty()))
+        .thenCompose(taken ->
+            taken.isEmpty()
+                ? CompletableFuture.completedStage(taken)
+                : keepIf(downed.addUnlessListed(nodes), taken.get()));
+  }
+
+  private static CompletionStage<Optional<Holding>> keepIf(
+      CompletionStage<Boolean> hasWon, Holding lease) {
+    return hasWon
+        .whenComplete((won, failure) -> {
+          if (failure != null || !won) {
+            var unused = lease.release();
+          }
+        })
+        .thenApply(won -> won ? Optional.of(lease) : Optional.empty());
+  }
+
+  /// The list lasts as long as Pekko would keep the lease, beyond one more decision.
+  private DownedNodes downed(SampoClient client, ByteString key) {
+    var resolver = application.settings().config();
+    return new DownedNodes(
+        client,
+        key.concat(ByteString.copyFromUtf8("/downed")),
+        name(Cluster.get(application).selfUniqueAddress()),
+        resolver
+            .getDuration(RESOLVER + "stable-after")
+            .plus(resolver.getDuration(RESOLVER + "lease-majority.release-after")));
+  }
+
+  private static String name(UniqueAddress node) {
+    return node.address().hostPort() + "#" + node.longUid();
   }
 
   /// An owner that this node reaches is on its side, so the lease stays on that side.

@@ -102,6 +102,9 @@ public final class SampoLease extends Lease {
   private @Nullable Grant granted;
   private long requests;
 
+  /// The last release, before whose end this owner would take its own key for another's.
+  private CompletionStage<?> releasing = CompletableFuture.completedStage(null);
+
   /// Called by Pekko through reflection.
   public SampoLease(LeaseSettings settings, ExtendedActorSystem application) {
     this(settings, ClientSystem.get(application), LeaseUser.of(settings, application));
@@ -142,8 +145,13 @@ public final class SampoLease extends Lease {
 
   /// Whether this owner certainly holds the lease, by the local clock.
   @Override
-  public synchronized boolean checkLease() {
-    return granted != null && granted.callers != null && granted.key.isHeld();
+  public boolean checkLease() {
+    boolean isHeld;
+    synchronized (this) {
+      isHeld = granted != null && granted.callers != null && granted.key.isHeld();
+    }
+    user.hasChecked(client, key, isHeld);
+    return isHeld;
   }
 
   @Override
@@ -168,6 +176,7 @@ public final class SampoLease extends Lease {
     mine.add(lost);
     Attempt attempt;
     boolean isNew;
+    CompletionStage<?> release;
     synchronized (this) {
       long request = ++requests;
       user.endWithoutRelease(system)
@@ -189,11 +198,12 @@ public final class SampoLease extends Lease {
       }
       attempt.waiting = mine;
       acquiring = attempt;
+      release = releasing;
     }
     after(operationTimeout(), () -> timeOut(attempt, mine));
     if (isNew) {
-      isFree(mine)
-          .thenCompose(free -> free ? take() : CompletableFuture.completedStage(Optional.empty()))
+      release
+          .thenCompose(ended -> user.acquire(client, key, () -> takeIfFree(mine)))
           .whenComplete((taken, failure) ->
               end(attempt, failure == null ? taken : Optional.empty(), failure));
     }
@@ -283,6 +293,11 @@ public final class SampoLease extends Lease {
     var unused = giveBack(grant.key);
   }
 
+  private CompletionStage<Optional<Holding>> takeIfFree(Callers callers) {
+    return isFree(callers)
+        .thenCompose(free -> free ? take() : CompletableFuture.completedStage(Optional.empty()));
+  }
+
   /// Whether nobody has the key. Only then is it worth a write.
   private CompletionStage<Boolean> isFree(Callers callers) {
     return client
@@ -358,7 +373,9 @@ public final class SampoLease extends Lease {
     Attempt attempt;
     Callers waiting = null;
     Grant grant;
+    var ended = new CompletableFuture<Void>();
     synchronized (this) {
+      releasing = releasing.thenCompose(earlier -> ended);
       attempt = acquiring;
       grant = granted;
       granted = null;
@@ -374,13 +391,13 @@ public final class SampoLease extends Lease {
     if (waiting != null) {
       waiting.result.complete(false);
     }
-    if (attempt != null) {
-      return attempt.ended;
+    if (attempt != null || grant == null || grant.key.isLost()) {
+      ended.complete(null);
+      return attempt != null ? attempt.ended : CompletableFuture.completedStage(true);
     }
-    if (grant == null || grant.key.isLost()) {
-      return CompletableFuture.completedStage(true);
-    }
-    return user.stopped(system).thenCompose(stopped -> giveBack(grant.key));
+    return user.stopped(system)
+        .thenCompose(stopped -> giveBack(grant.key))
+        .whenComplete((released, failure) -> ended.complete(null));
   }
 
   private CompletionStage<Boolean> giveBack(Holding held) {
