@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -20,6 +21,7 @@ import sampo.api.MemberServices;
 import sampo.api.ask.AskProtocol;
 import sampo.api.pekko.AskServer;
 import sampo.config.ApplicationConf;
+import sampo.etcd.EtcdError;
 import sampo.fixture.JvmMember;
 
 /// The remoting port of a [JvmMember]: the shipped [AskServer] in an actor system of its own,
@@ -109,6 +111,26 @@ public final class TinyMember implements AutoCloseable {
 
   static Address addressOf(ActorSystem<?> system) {
     return ((ExtendedActorSystem) Adapter.toClassic(system)).provider().getDefaultAddress();
+  }
+
+  /// Rejects all requests of a kind, until [#serveAll].
+  ///
+  /// @return counts them
+  public AtomicInteger reject(AskProtocol.Kind kind, EtcdError error) {
+    var rejected = new AtomicInteger();
+    guard =
+        ask -> {
+          if (ask.kind() == kind) {
+            ask.replyTo().tell(new AskProtocol.Refused(error));
+            rejected.incrementAndGet();
+          }
+          return ask.kind() != kind;
+        };
+    return rejected;
+  }
+
+  public void serveAll() {
+    guard = _ -> true;
   }
 
   long count(AskProtocol.Kind kind) {

@@ -17,9 +17,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import sampo.api.ask.AskProtocol;
 import sampo.client.TinyCluster;
 import sampo.client.TinyMember;
 import sampo.config.InvalidSettings;
+import sampo.etcd.EtcdError;
 
 /// Services that Pekko applications register, and that others find. The leases of the member end
 /// only when a client revokes them.
@@ -49,9 +51,11 @@ final class DiscoveryTest {
     cluster.close();
   }
 
+  /// The time to live is so long that nothing in a test may wait for a part of it.
   private ActorSystem<Void> offer(String service, String address) {
     return applications.start(
         Map.of(
+            "sampo.pekko.time-to-live", "10 h",
             "pekko.extensions", List.of("sampo.pekko.ServiceRegistration"),
             "sampo.pekko.services", Map.of(service, address),
             "sampo.client.contact-points", List.of(member.address())));
@@ -104,6 +108,23 @@ final class DiscoveryTest {
       client.delete("pekko/services/shop/east:80").toCompletableFuture().join();
     }
     await().untilAsserted(() -> assertThat(found("shop")).containsExactly("east:80"));
+  }
+
+  @Test
+  void aServiceThatCannotBeRegisteredAgainKeepsItsSessionAndRetries() {
+    offer("shop", "east:80");
+    await().until(() -> !found("shop").isEmpty());
+    var client = ClientSystem.get(finder.classicSystem()).client();
+    var key = "pekko/services/shop/east:80";
+    long lease = client.get(key).toCompletableFuture().join().getKvs(0).getLease();
+    var rejected = member.reject(AskProtocol.Kind.TXN, EtcdError.NO_SPACE);
+
+    client.delete(key).toCompletableFuture().join();
+    await().until(() -> rejected.get() > 0);
+    member.serveAll();
+
+    await().until(() -> !found("shop").isEmpty());
+    assertThat(client.get(key).toCompletableFuture().join().getKvs(0).getLease()).isEqualTo(lease);
   }
 
   @Test

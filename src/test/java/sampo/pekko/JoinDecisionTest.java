@@ -19,9 +19,14 @@ import org.apache.pekko.management.cluster.bootstrap.SeedNodesObservation;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import sampo.api.ask.AskProtocol;
 import sampo.client.Application;
 import sampo.client.SampoClient;
 import sampo.client.TinyCluster;
+import sampo.client.TinyMember;
+import sampo.etcd.EtcdError;
 import scala.Option;
 import scala.jdk.javaapi.CollectionConverters;
 import scala.jdk.javaapi.FutureConverters;
@@ -39,6 +44,7 @@ final class JoinDecisionTest {
   private static final int HIGHER = 3;
 
   private final TinyCluster sampo = new TinyCluster();
+  private final TinyMember member = sampo.start();
   private final Applications applications = new Applications();
   private ActorSystem system;
   private SampoJoinDecider decider;
@@ -55,7 +61,7 @@ final class JoinDecisionTest {
     Map<String, Object> all = new HashMap<>(settings);
     all.putAll(Application.LONG_TIMEOUTS);
     all.put("sampo.pekko.time-to-live", "1 h");
-    all.put("sampo.client.contact-points", List.of(sampo.start().address()));
+    all.put("sampo.client.contact-points", List.of(member.address()));
     system = applications.start(all).classicSystem();
     decider =
         new SampoJoinDecider(
@@ -148,6 +154,18 @@ final class JoinDecisionTest {
     client().delete("pekko/clusters/shop/other").toCompletableFuture().join();
     assertThat(formsAt(101, SELF)).isFalse();
     assertThat(formsAt(106, SELF)).isTrue();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"LEASE_GRANT", "TXN"})
+  void timeInWhichNoNodeCouldPutItsKeyDoesNotCount(AskProtocol.Kind write) {
+    start(Map.of());
+    assertThat(formsAt(0, SELF)).isFalse();
+    member.reject(write, EtcdError.NO_SPACE);
+    assertThat(formsAt(4, SELF)).isFalse();
+    member.serveAll();
+    assertThat(formsAt(5, SELF)).isFalse();
+    assertThat(formsAt(10, SELF)).isTrue();
   }
 
   @Test

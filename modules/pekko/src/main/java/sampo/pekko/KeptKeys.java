@@ -1,6 +1,7 @@
 package sampo.pekko;
 
 import com.google.protobuf.ByteString;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -10,18 +11,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sampo.client.Session;
 import sampo.client.WatchUpdate;
+import sampo.etcd.EtcdError;
+import sampo.etcd.EtcdException;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RequestOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.etcd.etcdserverpb.WatchCreateRequest;
 import sampo.remoting.SchedulerTime;
+import sampo.util.threads.Failures;
 
 /// Keys that exist as long as this process runs, so that others find it.
 ///
 /// 1. A transaction puts the keys with the lease of a [Session].
 /// 2. If that fails, or when the session has ended, the process tries again after a pause, with
 ///    another session.
-/// 3. The process watches the keys, and puts them again when somebody deletes one.
+/// 3. The process watches the keys, and puts them again when somebody deletes one. If that fails,
+///    it keeps the session, whose keys may be intact, and tries again after the pause.
 /// 4. [#remove] ends the session, which deletes the keys. The keys of a process that fails are
 ///    deleted after `sampo.pekko.time-to-live`.
 final class KeptKeys {
@@ -30,6 +35,10 @@ final class KeptKeys {
 
   /// The pause is this part of the time to live.
   private static final int PAUSES = 10;
+
+  /// It is well below `stable-margin`, after which [SampoJoinDecider] takes a missing key for a
+  /// missing node.
+  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
 
   private final ClientSystem shared;
   private final Map<String, String> pairs;
@@ -62,16 +71,17 @@ final class KeptKeys {
           .thenAccept(this::put)
           .exceptionally(failure -> {
             warn(failure);
-            openLater();
+            later(this::open);
             return null;
           });
     }
   }
 
-  private void openLater() {
+  private void later(Runnable task) {
     var system = shared.system();
-    SchedulerTime.of(system)
-        .schedule(shared.timeToLive().dividedBy(PAUSES), system.executionContext(), this::open);
+    var part = shared.timeToLive().dividedBy(PAUSES);
+    var pause = part.compareTo(LONGEST_PAUSE) < 0 ? part : LONGEST_PAUSE;
+    SchedulerTime.of(system).schedule(pause, system.executionContext(), task);
   }
 
   private void put(Session opened) {
@@ -80,12 +90,34 @@ final class KeptKeys {
       opened.close();
       return;
     }
-    opened.ended().thenRun(this::openLater);
+    opened.ended().thenRun(() -> later(this::open));
     write(opened)
-        .thenAccept(revision -> pairs.keySet().forEach(key -> watch(key, revision, opened)));
+        .whenComplete((revision, failure) -> {
+          if (failure == null) {
+            pairs.keySet().forEach(key -> watch(key, revision, opened));
+          } else {
+            opened.close();
+          }
+        });
   }
 
-  /// @return the revision of the keys; fails if they are not put, which ends the session
+  private void writeAgain(Session opened) {
+    if (removed || !opened.isAlive()) {
+      return;
+    }
+    write(opened)
+        .exceptionally(failure -> {
+          if (Failures.cause(failure) instanceof EtcdException rejected
+              && rejected.error() == EtcdError.LEASE_NOT_FOUND) {
+            opened.close();
+          } else {
+            later(() -> writeAgain(opened));
+          }
+          return null;
+        });
+  }
+
+  /// @return the revision of the keys
   private CompletionStage<Long> write(Session opened) {
     return shared
         .client()
@@ -95,7 +127,6 @@ final class KeptKeys {
             present.complete(null);
           } else {
             warn(failure);
-            opened.close();
           }
         })
         .thenApply(written -> written.getHeader().getRevision());
@@ -119,8 +150,8 @@ final class KeptKeys {
                   boolean mayBeDeleted =
                       update instanceof WatchUpdate.Events
                           || update instanceof WatchUpdate.Compacted;
-                  if (mayBeDeleted && !removed && opened.isAlive()) {
-                    write(opened);
+                  if (mayBeDeleted) {
+                    writeAgain(opened);
                   }
                 });
     opened.ended().thenRun(watch::close);

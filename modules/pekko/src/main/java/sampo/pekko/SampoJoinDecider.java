@@ -41,7 +41,8 @@ import scala.concurrent.Future;
 /// 2. A missing key is no proof that no cluster runs: its nodes may have another decider, or be
 ///    about to put their keys again. So a node that finds no cluster waits, as with Pekko's
 ///    decider, until the discovered contact points have responded, and until neither they have
-///    changed nor a key has existed for `stable-margin`.
+///    changed nor a key has existed for `stable-margin`. Only time in which a key could be put
+///    counts, so each look is the transaction of step 4, with a condition that fails.
 /// 3. A node that does not have the lowest address waits longer, because the one that has may form
 ///    a cluster with Pekko's decider.
 /// 4. The node puts its key if there is none of another node. The transaction succeeds for one node
@@ -71,7 +72,7 @@ public final class SampoJoinDecider implements JoinDecider {
   private volatile @Nullable Session forming;
 
   /// The time since which this node has found neither a cluster nor a key; null if it has just
-  /// found a key, or could not look.
+  /// found a key, or could not have put one.
   private volatile @Nullable LocalDateTime noKeySince;
 
   /// Called by Pekko through reflection.
@@ -187,35 +188,40 @@ public final class SampoJoinDecider implements JoinDecider {
     return shared
         .client()
         .get(any)
-        .thenCompose(keys ->
-            hasWaited(found, keys.getKvsCount() > 0)
-                ? shared.client().openSession(shared.timeToLive()).thenCompose(this::putFirst)
-                : CompletableFuture.completedStage(false));
+        .thenCompose(keys -> {
+          boolean hasKey = keys.getKvsCount() > 0;
+          boolean isTime = hasWaited(found, hasKey);
+          return hasKey
+              ? CompletableFuture.completedStage(false)
+              : shared
+                  .client()
+                  .openSession(shared.timeToLive())
+                  .thenCompose(own -> putFirst(own, isTime));
+        });
   }
 
   /// After a failure the key may be there. It ends with its session.
-  private CompletionStage<Boolean> putFirst(Session session) {
+  private CompletionStage<Boolean> putFirst(Session session, boolean isTime) {
     return shared
         .client()
-        .txn(first(session.lease()))
-        .handle((put, failure) -> {
-          boolean isFirst = failure == null && put.getSucceeded() && session.isAlive();
-          if (isFirst) {
+        .txn(first(session.lease(), isTime))
+        .thenApply(put -> put.getSucceeded() && session.isAlive())
+        .whenComplete((isFirst, failure) -> {
+          if (failure == null && isFirst) {
             forming = session;
           } else {
             session.close();
           }
-          return isFirst;
         });
   }
 
-  private TxnRequest first(long lease) {
+  private TxnRequest first(long lease, boolean isTime) {
     var none =
         Compare.newBuilder()
             .setKey(nodes)
             .setRangeEnd(KeyRange.endOfPrefix(nodes))
             .setTarget(Compare.CompareTarget.CREATE)
-            .setResult(Compare.CompareResult.EQUAL)
+            .setResult(isTime ? Compare.CompareResult.EQUAL : Compare.CompareResult.LESS)
             .setCreateRevision(0);
     var put =
         PutRequest.newBuilder()
