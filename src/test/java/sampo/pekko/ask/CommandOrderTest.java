@@ -176,6 +176,31 @@ final class CommandOrderTest {
   }
 
   @Test
+  void getsAndTransactionsThatOnlyReadAKeyDoNotWaitForEachOther() {
+    store.hold(AskProtocol.Kind.TXN, () -> txn(txn -> txn.ifAbsent("a").put("b", "1")));
+    assertThat(time.get(get("a"))).isEqualTo(new Store.NotFound());
+
+    store.hold(AskProtocol.Kind.RANGE, () -> get("a"));
+    assertThat(time.get(txn(txn -> txn.getAll("a")))).isInstanceOf(Store.Committed.class);
+  }
+
+  @Test
+  void aGetDoesNotJoinEarlierOnesAcrossAWrite() {
+    var gets = new ArrayList<CompletableFuture<Store.GetReply>>();
+    var held = store.hold(AskProtocol.Kind.RANGE, () -> gets.add(get("a")));
+    gets.add(get("a"));
+    var _ = txn(txn -> txn.put("a", "1"));
+    var first = get("a");
+    var _ = txn(txn -> txn.put("a", "2"));
+    var second = get("a");
+
+    retry(held);
+
+    assertThat(gets).allSatisfy(get -> assertThat(time.get(get)).isEqualTo(new Store.NotFound()));
+    assertThat(List.of(text(first), text(second))).containsExactly("1", "2");
+  }
+
+  @Test
   void aReleaseWaitsForTheWritesUnderItsLock() {
     TestProbe<Store.OwnerEvent> owner = TestProbe.create(store.system);
     store.ref.tell(new Store.Acquire("job", owner.ref()));

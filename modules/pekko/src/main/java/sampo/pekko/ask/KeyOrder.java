@@ -58,6 +58,10 @@ final class KeyOrder {
       return List.of(new Use(new KeyRange.OneKey(key), true));
     }
 
+    static List<Use> shared(ByteString key) {
+      return List.of(new Use(new KeyRange.OneKey(key), false));
+    }
+
     static List<Use> ofPrefix(ByteString prefix, boolean isExclusive) {
       return List.of(of(prefix, KeyRange.endOfPrefix(prefix), isExclusive));
     }

@@ -3,7 +3,9 @@ package sampo.pekko.ask;
 import com.google.protobuf.ByteString;
 import com.typesafe.config.Config;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -35,6 +37,11 @@ final class Requests {
   /// How a call of the client has ended: with a response, or with a failure.
   record Outcome<T>(@Nullable T response, @Nullable Throwable failure) {}
 
+  /// Gets that use their key together with other readers.
+  ///
+  /// @param writer the task that they have to wait for, if any
+  private record Gets(KeyQueue queue, KeyOrder.@Nullable Task writer) {}
+
   /// The memory of a command besides its keys and values, as the client counts it.
   private static final int OVERHEAD_BYTES = 1024;
 
@@ -44,6 +51,9 @@ final class Requests {
   private final KeyOrder order;
   private final Duration timeout;
   private long freeBytes;
+
+  /// The latest of each key that have not ended.
+  private final Map<ByteString, Gets> gets = new HashMap<>();
 
   /// @param config has the settings of the client
   /// @param actor runs a task in the store actor, after its present message
@@ -60,6 +70,10 @@ final class Requests {
   void add(Store.Command command, ByteString key, int valueBytes) {
     var uses = KeyOrder.Use.exclusive(key);
     var latest = order.latest(uses);
+    if (command instanceof Store.Get get && !(latest instanceof KeyQueue)) {
+      addReader(get, key);
+      return;
+    }
     var request = accept(command, latest != null, key.size() + valueBytes);
     if (request == null) {
       return;
@@ -68,6 +82,28 @@ final class Requests {
       queue.add(request);
     } else {
       order.add(uses, new KeyQueue(this, key, request));
+    }
+  }
+
+  /// A get joins the earlier ones of its key, unless a write has come in between.
+  private void addReader(Store.Get get, ByteString key) {
+    var uses = KeyOrder.Use.shared(key);
+    var writer = order.latest(uses);
+    var earlier = gets.get(key);
+    var joined = earlier != null && (writer == null || writer == earlier.writer) ? earlier : null;
+    var request = accept(get, joined != null || writer != null, key.size());
+    if (request != null && joined != null) {
+      joined.queue.add(request);
+    } else if (request != null) {
+      var own = new Gets(new KeyQueue(this, key, request), writer);
+      gets.put(key, own);
+      order.add(
+          uses,
+          end ->
+              own.queue.begin(() -> {
+                gets.remove(key, own);
+                end.run();
+              }));
     }
   }
 
