@@ -4,8 +4,11 @@ import com.google.protobuf.ByteString;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +25,7 @@ import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 import sampo.config.InvalidSettings;
 import sampo.config.ReservedPrefixes;
+import sampo.datadir.DataDirectory;
 import sampo.util.text.Verbatim;
 
 /// The section `sampo.cluster`, which `sampo-pekko.conf` documents.
@@ -41,6 +45,7 @@ record ClusterSettings(
   private static final Set<String> KNOWN =
       Set.of("members", "name", "data-dir", "peer-secret-file", "flags");
 
+  private static final String RESERVED = "reserved-prefixes";
   private static final String STATE_PREFIX = "pekko.persistence.state.sampo.prefix";
   private static final List<String> COORDINATION_PREFIXES =
       List.of(
@@ -178,12 +183,35 @@ record ClusterSettings(
     var names = membersAt(own::equalsIgnoreCase);
     if (names.isEmpty()) {
       var addresses = resolve.apply(own);
-      names = membersAt(other -> !Collections.disjoint(addresses, resolve.apply(other)));
+      var known = new HashMap<String, List<InetAddress>>();
+      members.values().forEach(member -> known.computeIfAbsent(member.host, resolve));
+      names = membersAt(other -> !Collections.disjoint(addresses, known.get(other)));
+      if (names.isEmpty()) {
+        checkThatItIsAClient(
+            membersAt(other -> known.getOrDefault(other, List.of()).isEmpty()), remedy);
+      }
     }
     if (names.size() > 1) {
       throw new InvalidSettings("several members have this node's host " + own + remedy);
     }
     return names.stream().findFirst();
+  }
+
+  /// A member that runs as a client by mistake is ready, so a rolling restart would go on and take
+  /// the quorum. But a client must start while the name of a member is gone.
+  private void checkThatItIsAClient(List<String> unresolved, String remedy) {
+    if (unresolved.isEmpty()) {
+      return;
+    }
+    String doubt =
+        "the hosts of %s have no address now, so this node may be one of them"
+            .formatted(unresolved);
+    if (!dataDir.isBlank() && Files.isDirectory(DataDirectory.of(Path.of(dataDir)))) {
+      throw new InvalidSettings(
+          "%s, and %s has the data of a member. Start it again when they resolve. To need no DNS%s"
+              .formatted(doubt, dataDir, remedy));
+    }
+    LoggerFactory.getLogger(ClusterSettings.class).warn("{}, but runs no member{}", doubt, remedy);
   }
 
   private List<String> membersAt(Predicate<String> host) {
@@ -221,7 +249,10 @@ record ClusterSettings(
       derived.put("advertise-client-urls", "http://" + clientAddress(own));
     }
     addShared(derived, token);
-    derived.keySet().removeIf(this::isGiven);
+    // The prefixes of repeated flags add up. Only an empty list takes the derived ones away.
+    boolean keepsReserved =
+        flags.stream().noneMatch(word -> word.matches("--?" + RESERVED + "=\\s*"));
+    derived.keySet().removeIf(flag -> isGiven(flag) && !(flag.equals(RESERVED) && keepsReserved));
     if (derived.containsKey("data-dir") && dataDir.isBlank()) {
       throw new InvalidSettings(
           "%s.data-dir is empty: name a directory for the member %s that outlasts this process"
@@ -246,7 +277,7 @@ record ClusterSettings(
     flags.put("initial-cluster-state", "auto");
     // An application has no operator of etcd who compacts its store.
     flags.put("protect-quota", "true");
-    flags.put("reserved-prefixes", ReservedPrefixes.format(reserved));
+    flags.put(RESERVED, ReservedPrefixes.format(reserved));
     // A request that waits while the application starts or collects garbage is no fault.
     flags.put("warning-apply-duration", "1s");
     flags.put("warning-unary-request-duration", "3s");

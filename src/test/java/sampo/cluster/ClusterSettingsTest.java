@@ -5,12 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -54,6 +58,25 @@ final class ClusterSettingsTest {
     assertThat(of("name = m4").ownMember(Optional.of("10.0.0.1"), DNS)).isEmpty();
     assertThatThrownBy(() -> of("").ownMember(Optional.empty(), DNS))
         .hasMessageContaining("set sampo.cluster.name");
+  }
+
+  @Test
+  void aNodeWithAMembersDataDoesNotBecomeAClientBecauseANameFailsToResolve(@TempDir Path data)
+      throws IOException {
+    var settings = of("data-dir = \"%s\"".formatted(data));
+    Function<String, List<InetAddress>> complete =
+        host -> List.of(InetAddress.ofLiteral(host.equals("Shop-1.shop") ? "10.0.0.9" : host));
+    var failing =
+        complete.andThen(found ->
+            found.contains(InetAddress.ofLiteral("10.0.0.9")) ? List.<InetAddress>of() : found);
+    var host = Optional.of("10.0.0.2");
+    assertThat(settings.ownMember(host, failing)).isEmpty();
+
+    Files.createDirectory(data.resolve("member"));
+
+    assertThat(settings.ownMember(host, complete)).isEmpty();
+    assertThatThrownBy(() -> settings.ownMember(host, failing))
+        .hasMessageContainingAll("[m2] have no address", "set sampo.cluster.name");
   }
 
   @Test
@@ -115,7 +138,7 @@ final class ClusterSettingsTest {
     assertThat(reserved(member("", "m1")))
         .containsExactly("pekko/clusters/", "pekko/leases/", "pekko/services/");
     assertThat(reserved(member("flags = [\"--reserved-prefixes=a/\"]", "m1")))
-        .containsExactly("a/");
+        .containsExactly("a/", "pekko/clusters/", "pekko/leases/", "pekko/services/");
     assertThat(reserved(member("flags = [\"--reserved-prefixes=\"]", "m1"))).isEmpty();
     assertThat(reserved(member("flags = [\"--protect-quota=false\"]", "m1"))).isEmpty();
   }
