@@ -67,7 +67,7 @@ abstract class LeaseRules {
     application.terminate();
   }
 
-  private SampoLease lease(String owner) {
+  SampoLease lease(String owner) {
     return lease(owner, "60 s");
   }
 
@@ -85,7 +85,7 @@ abstract class LeaseRules {
         LeaseSettings.apply(config, name, owner), client, application, sessions, Optional.empty());
   }
 
-  private <T> T get(CompletionStage<T> stage) {
+  <T> T get(CompletionStage<T> stage) {
     return time.get(stage);
   }
 
@@ -107,15 +107,6 @@ abstract class LeaseRules {
     assertThat(get(one.release())).isTrue();
     assertThat(one.checkLease()).isFalse();
     assertThat(get(two.acquire())).isTrue();
-  }
-
-  @Test
-  void anOwnerIsNotRefusedByTheKeyThatItIsStillReleasing() {
-    var lease = lease("one");
-    for (int round = 0; round < 10; round++) {
-      assertThat(get(lease.acquire())).isTrue();
-      var _ = lease.release();
-    }
   }
 
   @Test

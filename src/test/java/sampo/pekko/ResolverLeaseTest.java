@@ -3,6 +3,7 @@ package sampo.pekko;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.typesafe.config.ConfigFactory;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +11,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.ActorSystemImpl;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.coordination.lease.LeaseSettings;
 import org.apache.pekko.coordination.lease.javadsl.Lease;
 import org.apache.pekko.coordination.lease.javadsl.LeaseProvider;
 import org.apache.pekko.remote.RemoteActorRefProvider;
@@ -196,12 +198,14 @@ final class ResolverLeaseTest {
 
   @Test
   void theSectionOfTheResolverTakesNoLongHeartbeatIntervalFromTheOther() {
-    settings.put("pekko.coordination.lease.sampo.heartbeat-interval", "12 s");
-    var lease =
-        LeaseProvider.get(applications.start(settings))
-            .getLease(NAME, "pekko.coordination.lease.sampo-resolver", "owner");
+    var own = ConfigFactory.parseString("pekko.coordination.lease.sampo.heartbeat-interval = 12 s");
+    var sections = ConfigFactory.load(own).getConfig("pekko.coordination.lease");
 
-    assertThat(done(lease.acquire())).isTrue();
+    var lease =
+        LeaseSettings.apply(
+            sections.getConfig("sampo-resolver").withFallback(sections), NAME, "owner");
+
+    assertThat(lease.timeoutSettings().getHeartbeatTimeout()).hasSeconds(10);
   }
 
   /// Both sides of a partition of one data center can reach it.
