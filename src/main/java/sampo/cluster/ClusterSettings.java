@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -182,13 +181,13 @@ record ClusterSettings(
                 "this actor system has no remoting, so no host tells its member" + remedy));
     var names = membersAt(own::equalsIgnoreCase);
     if (names.isEmpty()) {
-      var addresses = resolve.apply(own);
-      var known = new HashMap<String, List<InetAddress>>();
-      members.values().forEach(member -> known.computeIfAbsent(member.host, resolve));
-      names = membersAt(other -> !Collections.disjoint(addresses, known.get(other)));
+      var known = new TreeMap<String, List<InetAddress>>();
+      Stream.concat(Stream.of(own), members.values().stream().map(Address::host))
+          .forEach(one -> known.computeIfAbsent(one, resolve));
+      names = membersAt(other -> !Collections.disjoint(known.get(own), known.get(other)));
       if (names.isEmpty()) {
-        checkThatItIsAClient(
-            membersAt(other -> known.getOrDefault(other, List.of()).isEmpty()), remedy);
+        known.values().removeIf(addresses -> !addresses.isEmpty());
+        checkThatItIsAClient(List.copyOf(known.keySet()), remedy);
       }
     }
     if (names.size() > 1) {
@@ -200,18 +199,22 @@ record ClusterSettings(
   /// A member that runs as a client by mistake is ready, so a rolling restart would go on and take
   /// the quorum. But a client must start while the name of a member is gone.
   private void checkThatItIsAClient(List<String> unresolved, String remedy) {
-    if (unresolved.isEmpty()) {
-      return;
-    }
-    String doubt =
-        "the hosts of %s have no address now, so this node may be one of them"
-            .formatted(unresolved);
-    if (!dataDir.isBlank() && Files.isDirectory(DataDirectory.of(Path.of(dataDir)))) {
+    boolean hasData = !dataDir.isBlank() && Files.isDirectory(DataDirectory.of(Path.of(dataDir)));
+    if (hasData && !unresolved.isEmpty()) {
       throw new InvalidSettings(
-          "%s, and %s has the data of a member. Start it again when they resolve. To need no DNS%s"
-              .formatted(doubt, dataDir, remedy));
+          ("%s has the data of a member, but the hosts %s have no address now, so this node cannot"
+               + " tell its member. Start it again when they resolve. To need no DNS%s")
+              .formatted(dataDir, unresolved, remedy));
     }
-    LoggerFactory.getLogger(ClusterSettings.class).warn("{}, but runs no member{}", doubt, remedy);
+    if (hasData || !unresolved.isEmpty()) {
+      LoggerFactory.getLogger(ClusterSettings.class)
+          .warn(
+              "this node runs no member, although {}{}",
+              hasData
+                  ? dataDir + " has the data of one"
+                  : "the hosts " + unresolved + " have no address now",
+              remedy);
+    }
   }
 
   private List<String> membersAt(Predicate<String> host) {

@@ -76,7 +76,7 @@ final class ClusterSettingsTest {
 
     assertThat(settings.ownMember(host, complete)).isEmpty();
     assertThatThrownBy(() -> settings.ownMember(host, failing))
-        .hasMessageContainingAll("[m2] have no address", "set sampo.cluster.name");
+        .hasMessageContainingAll("[Shop-1.shop] have no address", "set sampo.cluster.name");
   }
 
   @Test

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Address;
@@ -46,6 +47,7 @@ final class JoinDecisionTest {
   private final TinyCluster sampo = new TinyCluster();
   private final TinyMember member = sampo.start();
   private final Applications applications = new Applications();
+  private final AtomicLong nanos = new AtomicLong();
   private ActorSystem system;
   private SampoJoinDecider decider;
   private Set<Integer> discovered = Set.of(SELF);
@@ -65,7 +67,9 @@ final class JoinDecisionTest {
     system = applications.start(all).classicSystem();
     decider =
         new SampoJoinDecider(
-            system, new ClusterBootstrapSettings(system.settings().config(), system.log()));
+            system,
+            new ClusterBootstrapSettings(system.settings().config(), system.log()),
+            nanos::get);
   }
 
   private SampoClient client() {
@@ -166,6 +170,19 @@ final class JoinDecisionTest {
     member.serveAll();
     assertThat(formsAt(5, SELF)).isFalse();
     assertThat(formsAt(10, SELF)).isTrue();
+  }
+
+  @Test
+  void timeInWhichSampoDidNotRespondDoesNotCount() {
+    start(Map.of());
+    client()
+        .observe(_ -> {
+          nanos.set(6_000_000_000L);
+          return _ -> {};
+        });
+    assertThat(formsAt(0, SELF)).isFalse();
+    assertThat(formsAt(10, SELF)).isFalse();
+    assertThat(formsAt(11, SELF)).isTrue();
   }
 
   @Test

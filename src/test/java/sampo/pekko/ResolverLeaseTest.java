@@ -1,13 +1,17 @@
 package sampo.pekko;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.actor.ActorSystemImpl;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.Cluster;
@@ -147,6 +151,12 @@ final class ResolverLeaseTest {
     }
   }
 
+  private static long decisions(ActorSystem<Void> node) {
+    var all =
+        ClientSystem.get(node).client().transaction().getAll("pekko/leases/" + NAME + "/downed/");
+    return done(all.run()).getResponses(0).getResponseRange().getCount();
+  }
+
   /// The resolver checks the lease when it decides, and then asks for it.
   private static boolean wins(ActorSystem<Void> node) {
     return lease(node, NAME).checkLease() || done(lease(node, NAME).acquire());
@@ -187,13 +197,39 @@ final class ResolverLeaseTest {
     assertThat(!hadTheLeaseBefore || wins(winner)).isTrue();
     link(winner, loser, false);
     assertThat(wins(winner)).isTrue();
-    await().until(() -> done(client.get("pekko/leases/" + NAME + "/downed")).getCount() == 1);
+    await().until(() -> decisions(loser) == 1);
 
     Applications.stop(winner);
     await().until(() -> done(client.get("pekko/leases/" + NAME)).getCount() == 0);
 
     assertThat(wins(loser)).isFalse();
     assertThat(wins(alone())).isTrue();
+  }
+
+  /// A side that has given up downs itself, so the other one must get the lease.
+  @Test
+  void aDecisionIsTakenBackIfItsSideHasGivenUp() {
+    var slow = alone();
+    var other = beside(slow);
+    link(slow, other, false);
+    var result = new CompletableFuture<CompletionStage<Boolean>>();
+    var transactions = new AtomicInteger();
+    ClientSystem.get(slow)
+        .client()
+        .observe(operation -> {
+          // The first takes the lease, and the second adds the decision.
+          boolean isDecision = operation.equals("TXN") && transactions.incrementAndGet() == 2;
+          return _ -> {
+            if (isDecision) {
+              result.join().toCompletableFuture().completeExceptionally(new TimeoutException());
+            }
+          };
+        });
+    assertThat(lease(slow, NAME).checkLease()).isFalse();
+    result.complete(lease(slow, NAME).acquire());
+
+    assertThatThrownBy(() -> done(result.join())).hasCauseInstanceOf(TimeoutException.class);
+    await().until(() -> wins(other));
   }
 
   @Test

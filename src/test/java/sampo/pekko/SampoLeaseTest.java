@@ -2,6 +2,7 @@ package sampo.pekko;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import sampo.api.ask.AskProtocol;
@@ -45,5 +46,21 @@ final class SampoLeaseTest extends LeaseRules {
     release.respond(EtcdError.TIMEOUT);
 
     assertThat(get(again)).isTrue();
+  }
+
+  @Test
+  void aReleaseAlsoEndsAnAttemptThatWaitsForAnEarlierRelease() {
+    var lease = lease("one");
+    var read = new HeldRequest(member, AskProtocol.Kind.RANGE);
+    var first = lease.acquire();
+    read.awaitArrival();
+    var _ = lease.release();
+    var second = lease.acquire();
+    var released = lease.release();
+
+    read.respond(EtcdError.TIMEOUT);
+
+    assertThat(List.of(get(first), get(second), get(released))).containsExactly(false, false, true);
+    assertThat(get(lease("two").acquire())).isTrue();
   }
 }

@@ -52,9 +52,13 @@ interface LeaseUser {
 
   /// Runs an attempt to get the lease, with any conditions of this user.
   ///
+  /// @param result what the caller is told, which may be a timeout before the attempt has ended
   /// @return empty if the lease is refused
   default CompletionStage<Optional<Holding>> acquire(
-      SampoClient client, ByteString key, Supplier<CompletionStage<Optional<Holding>>> attempt) {
+      SampoClient client,
+      ByteString key,
+      Supplier<CompletionStage<Optional<Holding>>> attempt,
+      CompletionStage<Boolean> result) {
     return attempt.get();
   }
 

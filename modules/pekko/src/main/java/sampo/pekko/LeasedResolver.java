@@ -76,24 +76,27 @@ final class LeasedResolver implements LeaseUser {
             .map(node -> name(node.uniqueAddress()))
             .collect(Collectors.toSet());
     if (isHeld) {
-      var unused = downed(client, key).addUnlessListed(toDown);
+      var unused = downed(client, key).add(toDown, CompletableFuture.completedStage(true));
     }
   }
 
   /// A node that is listed leaves the lease alone, which the winning side may need again.
   @Override
   public CompletionStage<Optional<Holding>> acquire(
-      SampoClient client, ByteString key, Supplier<CompletionStage<Optional<Holding>>> attempt) {
+      SampoClient client,
+      ByteString key,
+      Supplier<CompletionStage<Optional<Holding>>> attempt,
+      CompletionStage<Boolean> result) {
     var downed = downed(client, key);
     var nodes = toDown;
     return downed
-        .addUnlessListed(Set.of())
+        .isNotListed()
         .thenCompose(
             may -> may ? attempt.get() : CompletableFuture.completedStage(Optional.empty()))
         .thenCompose(taken ->
             taken.isEmpty()
                 ? CompletableFuture.completedStage(taken)
-                : keepIf(downed.addUnlessListed(nodes), taken.get()));
+                : keepIf(downed.add(nodes, result), taken.get()));
   }
 
   private static CompletionStage<Optional<Holding>> keepIf(
@@ -107,12 +110,12 @@ final class LeasedResolver implements LeaseUser {
         .thenApply(won -> won ? Optional.of(lease) : Optional.empty());
   }
 
-  /// The list lasts as long as Pekko would keep the lease, beyond one more decision.
+  /// A decision is kept as long as Pekko would keep the lease, beyond one more decision.
   private DownedNodes downed(SampoClient client, ByteString key) {
     var resolver = application.settings().config();
     return new DownedNodes(
         client,
-        key.concat(ByteString.copyFromUtf8("/downed")),
+        key.concat(ByteString.copyFromUtf8("/downed/")),
         name(Cluster.get(application).selfUniqueAddress()),
         resolver
             .getDuration(RESOLVER + "stable-after")

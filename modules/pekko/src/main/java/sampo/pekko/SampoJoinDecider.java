@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.cluster.Cluster;
@@ -32,6 +33,7 @@ import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.RequestOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
+import sampo.remoting.SchedulerTime;
 import scala.concurrent.Future;
 
 /// Decides for Pekko Cluster Bootstrap which node forms the cluster, such that there is one only,
@@ -65,6 +67,7 @@ public final class SampoJoinDecider implements JoinDecider {
   /// not keep a single node from forming a cluster.
   private final boolean hasOwnRequiredNumber;
 
+  private final LongSupplier nanoTime;
   private final ByteString nodes;
   private final String address;
 
@@ -77,6 +80,12 @@ public final class SampoJoinDecider implements JoinDecider {
 
   /// Called by Pekko through reflection.
   public SampoJoinDecider(ActorSystem application, ClusterBootstrapSettings settings) {
+    this(application, settings, SchedulerTime.of(ClientSystem.get(application).system())::nanoTime);
+  }
+
+  SampoJoinDecider(
+      ActorSystem application, ClusterBootstrapSettings settings, LongSupplier nanoTime) {
+    this.nanoTime = nanoTime;
     var service = settings.contactPointDiscovery().effectiveName(application);
     var prefix = application.settings().config().getString("sampo.pekko.clusters") + service + "/";
     var cluster = Cluster.get(application);
@@ -115,10 +124,16 @@ public final class SampoJoinDecider implements JoinDecider {
     }
     var decision = Futures.<JoinDecision>promise();
     boolean mayForm = settings.newClusterEnabled() && haveResponded(found);
+    long begun = nanoTime.getAsLong();
     (mayForm ? isFirst(found) : CompletableFuture.completedStage(false))
         .whenComplete((first, failure) -> {
+          // The client retries through an outage, so the time of a look is no evidence.
+          var since = noKeySince;
+          noKeySince =
+              mayForm && failure == null && since != null
+                  ? since.plusNanos(nanoTime.getAsLong() - begun)
+                  : null;
           if (failure != null) {
-            noKeySince = null;
             LOGGER.warn("cannot find out whether there is a cluster: {}", failure.toString());
           }
           decision.success(

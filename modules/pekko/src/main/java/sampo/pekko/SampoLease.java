@@ -189,9 +189,6 @@ public final class SampoLease extends Lease {
       }
       isNew = acquiring == null;
       attempt = Objects.requireNonNullElseGet(acquiring, Attempt::new);
-      if (attempt.isReleased) {
-        return attempt.ended.handle((released, failure) -> request(lost)).thenCompose(next -> next);
-      }
       if (attempt.waiting != null) {
         attempt.waiting.add(lost);
         return attempt.waiting.result;
@@ -203,7 +200,7 @@ public final class SampoLease extends Lease {
     after(operationTimeout(), () -> timeOut(attempt, mine));
     if (isNew) {
       release
-          .thenCompose(ended -> user.acquire(client, key, () -> takeIfFree(mine)))
+          .thenCompose(ended -> user.acquire(client, key, () -> takeIfFree(mine), mine.result))
           .whenComplete((taken, failure) ->
               end(attempt, failure == null ? taken : Optional.empty(), failure));
     }
@@ -243,7 +240,9 @@ public final class SampoLease extends Lease {
     Callers callers;
     Grant grant = null;
     synchronized (this) {
-      acquiring = null;
+      if (attempt.equals(acquiring)) {
+        acquiring = null;
+      }
       callers = attempt.waiting;
       attempt.waiting = null;
       if (taken.isPresent() && !attempt.isReleased) {
@@ -284,13 +283,15 @@ public final class SampoLease extends Lease {
   }
 
   private void giveBackIfUnused(Grant grant) {
+    CompletableFuture<Void> ended;
     synchronized (this) {
       if (!grant.equals(granted) || grant.callers != null) {
         return;
       }
       granted = null;
+      ended = beginRelease();
     }
-    var unused = giveBack(grant.key);
+    giveBack(grant.key).whenComplete((released, failure) -> ended.complete(null));
   }
 
   private CompletionStage<Optional<Holding>> takeIfFree(Callers callers) {
@@ -373,10 +374,11 @@ public final class SampoLease extends Lease {
     Attempt attempt;
     Callers waiting = null;
     Grant grant;
-    var ended = new CompletableFuture<Void>();
+    CompletableFuture<Void> ended;
     synchronized (this) {
-      releasing = releasing.thenCompose(earlier -> ended);
+      ended = beginRelease();
       attempt = acquiring;
+      acquiring = null;
       grant = granted;
       granted = null;
       if (grant != null) {
@@ -391,13 +393,22 @@ public final class SampoLease extends Lease {
     if (waiting != null) {
       waiting.result.complete(false);
     }
-    if (attempt != null || grant == null || grant.key.isLost()) {
-      ended.complete(null);
-      return attempt != null ? attempt.ended : CompletableFuture.completedStage(true);
+    CompletionStage<Boolean> result;
+    if (attempt != null) {
+      result = attempt.ended;
+    } else if (grant == null || grant.key.isLost()) {
+      result = CompletableFuture.completedStage(true);
+    } else {
+      result = user.stopped(system).thenCompose(stopped -> giveBack(grant.key));
     }
-    return user.stopped(system)
-        .thenCompose(stopped -> giveBack(grant.key))
-        .whenComplete((released, failure) -> ended.complete(null));
+    return result.whenComplete((released, failure) -> ended.complete(null));
+  }
+
+  /// The next attempt waits until the result is completed.
+  private synchronized CompletableFuture<Void> beginRelease() {
+    var ended = new CompletableFuture<Void>();
+    releasing = releasing.thenCompose(earlier -> ended);
+    return ended;
   }
 
   private CompletionStage<Boolean> giveBack(Holding held) {
