@@ -24,7 +24,6 @@ import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 import sampo.config.InvalidSettings;
 import sampo.config.ReservedPrefixes;
-import sampo.datadir.DataDirectory;
 import sampo.util.text.Verbatim;
 
 /// The section `sampo.cluster`, which `sampo-pekko.conf` documents.
@@ -199,11 +198,11 @@ record ClusterSettings(
   /// A member that runs as a client by mistake is ready, so a rolling restart would go on and take
   /// the quorum. But a client must start while the name of a member is gone.
   private void checkThatItIsAClient(List<String> unresolved, String remedy) {
-    boolean hasData = !dataDir.isBlank() && Files.isDirectory(DataDirectory.of(Path.of(dataDir)));
+    boolean hasData = !dataDir.isBlank() && Files.isDirectory(Path.of(dataDir, "member"));
     if (hasData && !unresolved.isEmpty()) {
       throw new InvalidSettings(
           ("%s has the data of a member, but the hosts %s have no address now, so this node cannot"
-               + " tell its member. Start it again when they resolve. To need no DNS%s")
+                  + " tell its member. Start it again when they resolve. To need no DNS%s")
               .formatted(dataDir, unresolved, remedy));
     }
     if (hasData || !unresolved.isEmpty()) {
