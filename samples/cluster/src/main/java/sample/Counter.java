@@ -13,13 +13,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// A sharded entity with a durable state. Nothing here names Sampo.
-final class Counter extends DurableStateBehavior<Counter.Increment, Long> {
+final class Counter extends DurableStateBehavior<Counter.Command, Long> {
 
-  static final EntityTypeKey<Increment> TYPE = EntityTypeKey.create(Increment.class, "Counter");
+  static final EntityTypeKey<Command> TYPE = EntityTypeKey.create(Command.class, "Counter");
 
   private static final Logger LOG = LoggerFactory.getLogger(Counter.class);
 
-  record Increment(ActorRef<Long> replyTo) {}
+  sealed interface Command {}
+
+  record Increment(ActorRef<Long> replyTo) implements Command {}
+
+  /// Sharding sends it before it moves the counter. Unlike Pekko's own stop message, it outlasts a
+  /// restart after a failed write.
+  record Stop() implements Command {}
 
   private final String id;
 
@@ -39,9 +45,13 @@ final class Counter extends DurableStateBehavior<Counter.Increment, Long> {
 
   /// The reply is sent once a quorum of the members has the new state on disk.
   @Override
-  public CommandHandler<Increment, Long> commandHandler() {
-    return (count, increment) ->
-        Effect().persist(count + 1).thenReply(increment.replyTo(), stored -> stored);
+  public CommandHandler<Command, Long> commandHandler() {
+    return (count, command) ->
+        switch (command) {
+          case Increment(var replyTo) ->
+              Effect().persist(count + 1).thenReply(replyTo, stored -> stored);
+          case Stop() -> Effect().stop();
+        };
   }
 
   @Override

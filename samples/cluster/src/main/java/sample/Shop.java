@@ -42,7 +42,8 @@ public final class Shop {
 
   Shop(ActorSystem<?> node) {
     this.node = node;
-    ClusterSharding.get(node).init(Entity.of(Counter.TYPE, one -> new Counter(one.getEntityId())));
+    var counters = Entity.of(Counter.TYPE, one -> new Counter(one.getEntityId()));
+    ClusterSharding.get(node).init(counters.withStopMessage(new Counter.Stop()));
     var singleton = SingletonActor.of(Reporter.create(SampoStore.get(node).ref()), "reporter");
     this.reporter = ClusterSingleton.get(node).init(singleton);
   }

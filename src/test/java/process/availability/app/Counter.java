@@ -9,9 +9,14 @@ import org.apache.pekko.persistence.typed.state.javadsl.CommandHandler;
 import org.apache.pekko.persistence.typed.state.javadsl.DurableStateBehavior;
 
 /// An entity or the singleton. It replies with each count that it has stored.
-final class Counter extends DurableStateBehavior<Counter.Increment, Long> {
+final class Counter extends DurableStateBehavior<Counter.Command, Long> {
 
-  record Increment(ActorRef<Long> replyTo) implements Serializable {}
+  sealed interface Command extends Serializable {}
+
+  record Increment(ActorRef<Long> replyTo) implements Command {}
+
+  /// The stop message that docs/guides/durable-state.md advises.
+  record Stop() implements Command {}
 
   Counter(String id) {
     super(
@@ -25,8 +30,12 @@ final class Counter extends DurableStateBehavior<Counter.Increment, Long> {
   }
 
   @Override
-  public CommandHandler<Increment, Long> commandHandler() {
-    return (count, increment) ->
-        Effect().persist(count + 1).thenReply(increment.replyTo(), stored -> stored);
+  public CommandHandler<Command, Long> commandHandler() {
+    return (count, command) ->
+        switch (command) {
+          case Increment(var replyTo) ->
+              Effect().persist(count + 1).thenReply(replyTo, stored -> stored);
+          case Stop() -> Effect().stop();
+        };
   }
 }

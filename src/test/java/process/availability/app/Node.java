@@ -44,8 +44,8 @@ public final class Node {
   public static final int HTTP_PORT = 8080;
   public static final String SINGLETON = "singleton";
 
-  private static final EntityTypeKey<Counter.Increment> COUNTER =
-      EntityTypeKey.create(Counter.Increment.class, "Counter");
+  private static final EntityTypeKey<Counter.Command> COUNTER =
+      EntityTypeKey.create(Counter.Command.class, "Counter");
   private static final EntityTypeKey<String> REMEMBERED =
       EntityTypeKey.create(String.class, "Remembered");
 
@@ -53,14 +53,16 @@ public final class Node {
   private final Cluster cluster = Cluster.get(system);
   private final ClusterSharding sharding = ClusterSharding.get(system);
   private final Set<String> remembered = ConcurrentHashMap.newKeySet();
-  private final ActorRef<Counter.Increment> singleton;
+  private final ActorRef<Counter.Command> singleton;
   private final CompletionStage<?> member;
 
   private Node() {
-    sharding.init(Entity.of(COUNTER, entity -> new Counter(entity.getEntityId())));
+    var stop = new Counter.Stop();
+    sharding.init(
+        Entity.of(COUNTER, entity -> new Counter(entity.getEntityId())).withStopMessage(stop));
     sharding.init(Entity.of(REMEMBERED, entity -> remembered(entity.getEntityId())));
-    singleton =
-        ClusterSingleton.get(system).init(SingletonActor.of(new Counter(SINGLETON), SINGLETON));
+    var one = SingletonActor.of(new Counter(SINGLETON), SINGLETON).withStopMessage(stop);
+    singleton = ClusterSingleton.get(system).init(one);
     boolean carries = !system.settings().config().getObject("sampo.cluster.members").isEmpty();
     member =
         carries && SampoCluster.get(system).member().isPresent()

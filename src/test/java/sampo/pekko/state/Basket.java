@@ -10,6 +10,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.persistence.typed.PersistenceId;
 import org.apache.pekko.persistence.typed.state.javadsl.CommandHandler;
 import org.apache.pekko.persistence.typed.state.javadsl.DurableStateBehavior;
+import org.apache.pekko.persistence.typed.state.javadsl.Effect;
 import org.apache.pekko.persistence.typed.state.javadsl.EffectBuilder;
 import org.apache.pekko.persistence.typed.state.scaladsl.Effect$;
 
@@ -24,6 +25,9 @@ final class Basket extends DurableStateBehavior<String, String> {
 
   /// The command that only reports the state.
   static final String GET = "get";
+
+  /// The command that stops the entity, without a report.
+  static final String STOP = "stop";
 
   private final ActorRef<String> listener;
 
@@ -62,11 +66,15 @@ final class Basket extends DurableStateBehavior<String, String> {
   @Override
   public CommandHandler<String, String> commandHandler() {
     return (state, command) ->
-        (switch (command) {
-              case DELETE -> delete();
-              case GET -> Effect().none();
-              default -> Effect().persist(state + command + ",");
-            })
-            .thenReply(listener, (String next) -> next);
+        switch (command) {
+          case STOP -> Effect().stop();
+          case DELETE -> report(delete());
+          case GET -> report(Effect().none());
+          default -> report(Effect().persist(state + command + ","));
+        };
+  }
+
+  private Effect<String> report(EffectBuilder<String> effect) {
+    return effect.thenReply(listener, (String next) -> next);
   }
 }
