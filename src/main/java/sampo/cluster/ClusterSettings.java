@@ -198,19 +198,20 @@ record ClusterSettings(
   /// A member that runs as a client by mistake is ready, so a rolling restart would go on and take
   /// the quorum. But a client must start while the name of a member is gone.
   private void checkThatItIsAClient(List<String> unresolved, String remedy) {
-    boolean hasData = !dataDir.isBlank() && Files.isDirectory(Path.of(dataDir, "member"));
+    String directory = valueInFlags("data-dir").orElse(dataDir);
+    boolean hasData = !directory.isBlank() && Files.isDirectory(Path.of(directory, "member"));
     if (hasData && !unresolved.isEmpty()) {
       throw new InvalidSettings(
           ("%s has the data of a member, but the hosts %s have no address now, so this node cannot"
                   + " tell its member. Start it again when they resolve. To need no DNS%s")
-              .formatted(dataDir, unresolved, remedy));
+              .formatted(directory, unresolved, remedy));
     }
     if (hasData || !unresolved.isEmpty()) {
       LoggerFactory.getLogger(ClusterSettings.class)
           .warn(
               "this node runs no member, although {}{}",
               hasData
-                  ? dataDir + " has the data of one"
+                  ? directory + " has the data of one"
                   : "the hosts " + unresolved + " have no address now",
               remedy);
     }
@@ -294,6 +295,17 @@ record ClusterSettings(
 
   private boolean isGiven(String flag) {
     return flags.stream().anyMatch(word -> word.matches("(?s)--?" + flag + "(=.*)?"));
+  }
+
+  /// The last value of a flag, which is written as `--name=a` or `--name a`.
+  private Optional<String> valueInFlags(String flag) {
+    for (int i = flags.size() - 1; i >= 0; i--) {
+      String[] word = flags.get(i).split("=", 2);
+      if (word[0].matches("--?" + flag)) {
+        return word.length == 2 ? Optional.of(word[1]) : flags.stream().skip(i + 1L).findFirst();
+      }
+    }
+    return Optional.empty();
   }
 
   private String initialCluster() {

@@ -60,10 +60,16 @@ final class ClusterSettingsTest {
         .hasMessageContaining("set sampo.cluster.name");
   }
 
-  @Test
-  void aNodeWithAMembersDataDoesNotBecomeAClientBecauseANameFailsToResolve(@TempDir Path data)
-      throws IOException {
-    var settings = of("data-dir = \"%s\"".formatted(data));
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "data-dir = \"%s\"",
+        "flags = [\"--data-dir=%s\"]",
+        "flags = [\"-data-dir\", \"%s\"]"
+      })
+  void aNodeWithAMembersDataDoesNotBecomeAClientBecauseANameFailsToResolve(
+      String setting, @TempDir Path data) throws IOException {
+    var settings = of(setting.formatted(data));
     Function<String, List<InetAddress>> complete =
         host -> List.of(InetAddress.ofLiteral(host.equals("Shop-1.shop") ? "10.0.0.9" : host));
     var failing =

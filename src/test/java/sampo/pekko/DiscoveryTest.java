@@ -128,6 +128,27 @@ final class DiscoveryTest {
   }
 
   @Test
+  void manyDeletionsWhileWritesAreRejectedShareOneRetry() {
+    offer("shop", "east:80");
+    await().until(() -> !found("shop").isEmpty());
+    var client = ClientSystem.get(finder.classicSystem()).client();
+    var key = "pekko/services/shop/east:80";
+    var rejected = member.reject(AskProtocol.Kind.TXN, EtcdError.NO_SPACE);
+    for (int deletions = 1; deletions <= 20; deletions++) {
+      int before = rejected.get();
+      client.put(key, "west:80").toCompletableFuture().join();
+      client.delete(key).toCompletableFuture().join();
+      await().pollInterval(Duration.ofMillis(5)).until(() -> rejected.get() > before);
+    }
+    member.serveAll();
+
+    await().until(() -> !found("shop").isEmpty());
+    await()
+        .during(Duration.ofSeconds(2))
+        .until(() -> client.get(key).toCompletableFuture().join().getKvs(0).getVersion() < 5);
+  }
+
+  @Test
   void aLookupWithoutMembersFailsInTime() {
     assertThat(found("shop")).isEmpty();
     member.close();

@@ -27,9 +27,11 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import sampo.api.ask.AskProtocol;
 import sampo.client.Application;
 import sampo.client.TinyCluster;
 import sampo.client.TinyMember;
+import sampo.etcd.EtcdError;
 
 /// The lease of the strategy `lease-majority`, asked for as the resolver does. A refusal downs the
 /// side that asks, so this class finds a lease that refuses the only side, or serves both.
@@ -230,6 +232,32 @@ final class ResolverLeaseTest {
 
     assertThatThrownBy(() -> done(result.join())).hasCauseInstanceOf(TimeoutException.class);
     await().until(() -> wins(other));
+  }
+
+  /// Before there was a list, the key of the lease was all that the resolver's user needed.
+  @ParameterizedTest
+  @CsvSource({"PERMISSION_DENIED, true", "NO_SPACE, false"})
+  void aUserWhoMayNotWriteTheListStillWins(EtcdError error, boolean wins) {
+    var winner = alone();
+    link(winner, beside(winner), false);
+    var transactions = new AtomicInteger();
+    ClientSystem.get(winner)
+        .client()
+        .observe(operation -> {
+          boolean takesTheLease = operation.equals("TXN") && transactions.incrementAndGet() == 1;
+          return _ -> {
+            if (takesTheLease) {
+              member.reject(AskProtocol.Kind.TXN, error);
+            }
+          };
+        });
+    assertThat(lease(winner, NAME).checkLease()).isFalse();
+
+    var result = lease(winner, NAME).acquire().exceptionally(failure -> false);
+
+    assertThat(done(result)).isEqualTo(wins);
+    member.serveAll();
+    assertThat(decisions(winner)).isZero();
   }
 
   @Test

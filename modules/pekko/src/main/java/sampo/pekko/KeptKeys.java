@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -94,14 +95,16 @@ final class KeptKeys {
     write(opened)
         .whenComplete((revision, failure) -> {
           if (failure == null) {
-            pairs.keySet().forEach(key -> watch(key, revision, opened));
+            var retries = new AtomicBoolean();
+            pairs.keySet().forEach(key -> watch(key, revision, opened, retries));
           } else {
             opened.close();
           }
         });
   }
 
-  private void writeAgain(Session opened) {
+  /// @param retries whether a retry in this session is pending, which serves all failed writes
+  private void writeAgain(Session opened, AtomicBoolean retries) {
     if (removed || !opened.isAlive()) {
       return;
     }
@@ -110,8 +113,11 @@ final class KeptKeys {
           if (Failures.cause(failure) instanceof EtcdException rejected
               && rejected.error() == EtcdError.LEASE_NOT_FOUND) {
             opened.close();
-          } else {
-            later(() -> writeAgain(opened));
+          } else if (!retries.getAndSet(true)) {
+            later(() -> {
+              retries.set(false);
+              writeAgain(opened, retries);
+            });
           }
           return null;
         });
@@ -134,7 +140,7 @@ final class KeptKeys {
 
   /// A compaction may have hidden a deletion. Without the permission to read the key, the watch
   /// ends with a warning.
-  private void watch(String key, long revision, Session opened) {
+  private void watch(String key, long revision, Session opened, AtomicBoolean retries) {
     var deletions =
         WatchCreateRequest.newBuilder()
             .setKey(ByteString.copyFromUtf8(key))
@@ -151,7 +157,7 @@ final class KeptKeys {
                       update instanceof WatchUpdate.Events
                           || update instanceof WatchUpdate.Compacted;
                   if (mayBeDeleted) {
-                    writeAgain(opened);
+                    writeAgain(opened, retries);
                   }
                 });
     opened.ended().thenRun(watch::close);
