@@ -82,9 +82,6 @@ final class AvailabilityTest {
 
   @Test
   void aClusterOfTheLastReleaseUpgradesByARollingRestart() throws IOException {
-    Program.of(ReleasedJar.last()).missing().ifPresent(Assumptions::abort);
-    // The sandbox could not build it.
-    var _ = Program.of(ReleasedJar.last()).libraries();
     assertEnds("upgrade", Setup.RELEASED, 0);
   }
 
@@ -105,6 +102,11 @@ final class AvailabilityTest {
   }
 
   private static Trial.Result run(Path directory, String series, Setup setup) throws IOException {
+    if (setup == Setup.RELEASED) {
+      Program.of(ReleasedJar.last()).missing().ifPresent(Assumptions::abort);
+      // The sandbox could not build it.
+      var _ = Program.of(ReleasedJar.last()).libraries();
+    }
     Path own = Files.createDirectory(directory.resolve(setup.name()));
     var arguments = List.of(own.toString(), build.directory().toString(), series, setup.name());
     var run =
