@@ -34,6 +34,7 @@ import sampo.components.NodeConfig;
 import sampo.config.HttpUrl;
 import sampo.config.InvalidSettings;
 import sampo.config.Settings;
+import sampo.etcd.EtcdError;
 import sampo.health.WaitingMembers;
 import sampo.monitoring.metrics.Metrics;
 import sampo.peerport.JoiningRefProvider;
@@ -47,7 +48,8 @@ import sampo.startup.Standing;
 ///    runs or a firewall admits connections to the peer port only, another one starts at that port.
 ///    While nobody responds, the two are tried in turn.
 /// 2. It asks all others at once.
-/// 3. Until it is closed, it tells the standing of this process to everybody who asks.
+/// 3. Until it is closed, it tells the standing of this process to every other that asks. A client
+///    is told that there is no leader, so that it waits or asks another member.
 final class PeerSurvey implements AutoCloseable {
 
   private static final Duration MIN_ANSWER_TIMEOUT = Duration.ofSeconds(2);
@@ -122,7 +124,11 @@ final class PeerSurvey implements AutoCloseable {
     StalledConnections.abortAtEndOf(started);
     Behavior<AskProtocol.Ask> responder =
         Behaviors.receiveMessage(ask -> {
-          ask.replyTo().tell(own.get().encode(Announcement.in(ask).capabilities()));
+          ask.replyTo()
+              .tell(
+                  ask.kind() == AskProtocol.Kind.MEMBERSHIP
+                      ? own.get().encode(Announcement.in(ask).capabilities())
+                      : new AskProtocol.Refused(EtcdError.NO_LEADER));
           return Behaviors.same();
         });
     var _ = started.systemActorOf(responder, AskProtocol.NAME, Props.empty());

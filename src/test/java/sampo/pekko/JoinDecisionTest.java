@@ -1,7 +1,9 @@
 package sampo.pekko;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import java.time.Duration;
 import java.time.LocalDateTime;
 import java.util.HashMap;
 import java.util.List;
@@ -12,6 +14,7 @@ import java.util.stream.Collectors;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.discovery.ServiceDiscovery.ResolvedTarget;
 import org.apache.pekko.management.cluster.bootstrap.ClusterBootstrapSettings;
 import org.apache.pekko.management.cluster.bootstrap.JoinSelf;
@@ -21,6 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import sampo.api.ask.AskProtocol;
 import sampo.client.Application;
@@ -183,6 +187,44 @@ final class JoinDecisionTest {
     assertThat(formsAt(0, SELF)).isFalse();
     assertThat(formsAt(10, SELF)).isFalse();
     assertThat(formsAt(11, SELF)).isTrue();
+  }
+
+  /// Its key would keep the others from forming a cluster, and they would never find its own.
+  @Test
+  void aNodeThatDiscoversOnlyOthersLeavesItToThem() {
+    start(Map.of());
+    discovered = Set.of(HIGHER);
+    assertThat(formsAt(0, HIGHER)).isFalse();
+    assertThat(formsAt(100, HIGHER)).isFalse();
+  }
+
+  /// Other methods may list a node only once it is ready.
+  @ParameterizedTest
+  @CsvSource({
+    "pekko.discovery.method, config, true",
+    "pekko.discovery.method, sampo, false",
+    DISCOVERY + "discovery-method, sampo, false"
+  })
+  void aNodeThatDiscoversNobodyFormsNoClusterIfItShouldHaveRegistered(
+      String setting, String method, boolean forms) {
+    start(Map.of(setting, method));
+    discovered = Set.of();
+    assertThat(formsAt(0)).isFalse();
+    assertThat(formsAt(100)).isEqualTo(forms);
+  }
+
+  @Test
+  void aNodeKeepsItsKeyWhileItWaitsForMoreMembersToBeUp() {
+    start(Map.of("pekko.cluster.min-nr-of-members", 2));
+    var node = Cluster.get(system);
+
+    node.join(node.selfAddress());
+
+    var key = "pekko/clusters/shop/" + node.selfAddress();
+    await()
+        .atMost(Duration.ofSeconds(30))
+        .until(() -> client().get(key).toCompletableFuture().join().getCount() == 1);
+    assertThat(node.selfMember().status()).isEqualTo(MemberStatus.joining());
   }
 
   @Test

@@ -1,6 +1,7 @@
 package sampo.pekko;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
@@ -12,15 +13,20 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.coordination.lease.LeaseException;
 import org.apache.pekko.coordination.lease.LeaseSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import sampo.api.ask.AskProtocol.Kind;
 import sampo.client.ClientSettings;
 import sampo.client.ClientTime;
 import sampo.client.SampoClient;
 import sampo.client.TinyCluster;
 import sampo.client.TinyMember;
+import sampo.etcd.EtcdError;
 import sampo.etcd.authpb.Permission;
 import sampo.etcd.etcdserverpb.AuthEnableRequest;
 import sampo.etcd.etcdserverpb.AuthRoleAddRequest;
@@ -102,6 +108,65 @@ final class SharedLeasesTest {
     assertThat(closed).isNotDone();
     time.jump(Duration.ofMinutes(11));
     await().until(() -> released.isDone() && closed.isDone());
+  }
+
+  private void awaitEndOfFirstKey(SampoClient client) {
+    await()
+        .atMost(Duration.ofSeconds(30))
+        .until(() -> {
+          time.jump(Duration.ofMillis(100));
+          return get(client.get("pekko/leases/shard-0")).getCount() == 0;
+        });
+  }
+
+  /// The last key ends with its session, and any other by a deletion.
+  @ParameterizedTest
+  @CsvSource({"1, LEASE_REVOKE", "2, TXN"})
+  void aReleaseThatHasFailedIsRetried(int leases, Kind release) {
+    var client = SampoClient.create(application, settings);
+    var lease = acquire(client, leases).getFirst();
+    member.reject(release, EtcdError.RESPONSE_LOST);
+    assertThatThrownBy(() -> get(lease.release())).hasCauseInstanceOf(LeaseException.class);
+
+    member.serveAll();
+
+    awaitEndOfFirstKey(client);
+    assertThat(losses).hasValue(0);
+  }
+
+  /// Members give a lease its whole time to live again after an outage.
+  @Test
+  void aLostSessionIsRevokedWhenTheMembersServeAgain() {
+    var client = SampoClient.create(application, settings);
+    var failed = new AtomicInteger();
+    client.observe(operation -> _ -> failed.addAndGet(operation.equals("LEASE_REVOKE") ? 1 : 0));
+    acquire(client, 1);
+    member.reject(Kind.LEASE_REVOKE, EtcdError.NO_LEADER);
+    time.jump(Duration.ofMinutes(109));
+    await()
+        .until(() -> {
+          time.jump(Duration.ofMinutes(11));
+          return failed.get() > 0;
+        });
+
+    member.serveAll();
+
+    awaitEndOfFirstKey(client);
+  }
+
+  @Test
+  void noReleaseSucceedsWhileTheKeyMayExist() {
+    var client = SampoClient.create(application, settings);
+    var lease = acquire(client, 2).getFirst();
+    member.reject(Kind.TXN, EtcdError.PERMISSION_DENIED);
+
+    for (var released : List.of(lease.release(), lease.release(), lease.release())) {
+      assertThatThrownBy(() -> get(released)).hasCauseInstanceOf(LeaseException.class);
+    }
+
+    member.serveAll();
+    assertThat(get(lease.release())).isTrue();
+    assertThat(get(client.get("pekko/leases/shard-0")).getCount()).isZero();
   }
 
   @Test

@@ -16,14 +16,19 @@ import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.SharedKillSwitch;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.jspecify.annotations.Nullable;
+import sampo.client.ClientException;
 import sampo.client.SampoClient;
 import sampo.client.Session;
 import sampo.client.WatchUpdate;
+import sampo.etcd.EtcdError;
+import sampo.etcd.EtcdException;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.TxnResponse;
 import sampo.etcd.etcdserverpb.WatchCreateRequest;
+import sampo.net.RetryPolicy;
 import sampo.remoting.SchedulerTime;
+import sampo.util.threads.Failures;
 
 /// The keys of any number of [SampoLease]s, with one session and one watch. While nothing changes,
 /// they cost the requests of one lease. Thread-safe.
@@ -31,12 +36,16 @@ import sampo.remoting.SchedulerTime;
 /// 1. The first put opens the session and the watch.
 /// 2. A key is held until the session ends by the local clock, or the watch shows a change of it.
 /// 3. The session would keep a key without an owner for good: one whose put or deletion had no
-///    response. Each update of the watch therefore deletes such keys.
+///    response. Such keys are deleted as soon as no put can give them an owner.
 /// 4. When no key is held or being put, the session is closed, and this object is over.
+/// 5. Deletions and revocations are retried until a member responds. After an outage, members give
+///    a lease its whole time to live again, and its keys would refuse every owner for so long.
 final class OwnedKeys {
 
   /// The owners of a lost session have this part of its time to live to stop their work.
   private static final int TIME_TO_STOP = 10;
+
+  private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
 
   /// The keys that share a session and a watch.
   ///
@@ -73,7 +82,7 @@ final class OwnedKeys {
       lost.thenCompose(tell).whenComplete((stopped, failure) -> told.complete(null));
     }
 
-    /// Deletes the key. After a failure, it is deleted later or ends with the session.
+    /// Deletes the key, and may be called again. After a failure, it is deleted later.
     CompletionStage<?> release() {
       synchronized (OwnedKeys.this) {
         owners.release(key, revision);
@@ -93,6 +102,7 @@ final class OwnedKeys {
   private final KeyOwners<Holding> owners = new KeyOwners<>();
   private final Set<ByteString> deleting = new HashSet<>();
   private @Nullable Session session;
+  private boolean retriesDeletions;
   private boolean isOver;
 
   /// @param system runs the watch
@@ -137,7 +147,7 @@ final class OwnedKeys {
       isWanted = !isOver;
     }
     if (isWanted) {
-      own.ended().thenRun(() -> sessionEnded(own));
+      own.ended().thenRun(this::sessionEnded);
       watch(own, revision);
     } else {
       var unused = own.close();
@@ -154,7 +164,7 @@ final class OwnedKeys {
         .to(
             Sink.onComplete(last -> {
               if (last.isFailure() && end(Optional.of(last.failed().get()))) {
-                closeLater(own);
+                closeLater();
               }
             }))
         .withAttributes(ActorAttributes.dispatcher("sampo.client.dispatcher"))
@@ -180,6 +190,7 @@ final class OwnedKeys {
           synchronized (this) {
             owners.endPut(key);
           }
+          deleteGarbage();
           closeIfIdle();
         });
   }
@@ -199,16 +210,22 @@ final class OwnedKeys {
 
   private WatchUpdate apply(WatchUpdate update, Session own) {
     List<Holding> losers;
-    Map<ByteString, Long> garbage;
     synchronized (this) {
       losers = owners.apply(update, own.lease());
+    }
+    losers.forEach(holding -> holding.lost.complete(Optional.empty()));
+    deleteGarbage();
+    closeIfIdle();
+    return update;
+  }
+
+  private void deleteGarbage() {
+    Map<ByteString, Long> garbage;
+    synchronized (this) {
       garbage = owners.garbage();
       garbage.keySet().removeIf(deleting::contains);
     }
-    losers.forEach(holding -> holding.lost.complete(Optional.empty()));
     garbage.forEach(this::delete);
-    closeIfIdle();
-    return update;
   }
 
   private CompletionStage<?> delete(ByteString key, long revision) {
@@ -225,9 +242,32 @@ final class OwnedKeys {
             deleting.remove(key);
             if (failure == null) {
               owners.deleted(key, revision);
+            } else if (isTransient(failure) && !retriesDeletions) {
+              retriesDeletions = true;
+              after(RETRY_PAUSE, this::retryDeletions);
             }
           }
         });
+  }
+
+  private void retryDeletions() {
+    synchronized (this) {
+      retriesDeletions = false;
+    }
+    deleteGarbage();
+  }
+
+  /// Whether a request has failed for want of a member that serves.
+  private static boolean isTransient(Throwable failure) {
+    var cause = Failures.cause(failure);
+    return cause instanceof EtcdException rejected
+        ? rejected.error() == EtcdError.RESPONSE_LOST
+            || RetryPolicy.CLIENT_RECIPE.isRetryable(rejected.code(), rejected.error())
+        : !(cause instanceof ClientException.Closed);
+  }
+
+  private void after(Duration delay, Runnable task) {
+    SchedulerTime.of(system).schedule(delay, system.executionContext(), task);
   }
 
   private boolean endIfIdle() {
@@ -251,16 +291,15 @@ final class OwnedKeys {
     return closeSession().whenComplete((revoked, failure) -> ended.complete(null));
   }
 
-  private void sessionEnded(Session own) {
+  private void sessionEnded() {
     if (end(Optional.empty())) {
-      closeLater(own);
+      closeLater();
     }
   }
 
   /// The lease may outlive its session, for example because a new leader has extended it.
-  private void closeLater(Session own) {
-    SchedulerTime.of(system)
-        .schedule(scope.ttl.dividedBy(TIME_TO_STOP), system.executionContext(), own::close);
+  private void closeLater() {
+    after(scope.ttl.dividedBy(TIME_TO_STOP), this::closeSession);
   }
 
   /// Takes all keys from their owners.
@@ -308,6 +347,14 @@ final class OwnedKeys {
     synchronized (this) {
       own = session;
     }
-    return own == null ? CompletableFuture.completedStage(null) : own.close();
+    if (own == null) {
+      return CompletableFuture.completedStage(null);
+    }
+    return own.close()
+        .whenComplete((revoked, failure) -> {
+          if (failure != null && isTransient(failure)) {
+            after(RETRY_PAUSE, this::closeSession);
+          }
+        });
   }
 }

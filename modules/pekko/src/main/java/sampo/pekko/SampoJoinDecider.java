@@ -7,12 +7,19 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.cluster.ClusterEvent;
+import org.apache.pekko.cluster.ClusterEvent.MemberEvent;
 import org.apache.pekko.discovery.ServiceDiscovery;
 import org.apache.pekko.dispatch.Futures;
 import org.apache.pekko.management.cluster.bootstrap.ClusterBootstrapSettings;
@@ -49,10 +56,12 @@ import scala.concurrent.Future;
 ///    a cluster with Pekko's decider.
 /// 4. The node puts its key if there is none of another node. The transaction succeeds for one node
 ///    only, which forms the cluster by joining itself.
-/// 5. The others go on probing until they find the cluster, and join it. A node that is up puts its
-///    key. So there is a key even when the first node has left.
+/// 5. The others go on probing until they find the cluster, and join it. A node that has joined
+///    puts its key. So there is a key even when the first node has left.
 /// 6. If the first node fails before it has formed the cluster, its key is deleted after
 ///    `sampo.pekko.time-to-live`, and another node does it.
+///
+/// A node that the others cannot discover forms no cluster, because its key would block them.
 public final class SampoJoinDecider implements JoinDecider {
 
   private static final Logger LOGGER = LoggerFactory.getLogger(SampoJoinDecider.class);
@@ -66,6 +75,10 @@ public final class SampoJoinDecider implements JoinDecider {
   /// Whether the application has set the required number of contact points. Pekko's default must
   /// not keep a single node from forming a cluster.
   private final boolean hasOwnRequiredNumber;
+
+  /// Whether the discovery lists a node from its startup on. Other methods may wait until it is
+  /// ready, so that the first node discovers nobody.
+  private final boolean discoversInSampo;
 
   private final LongSupplier nanoTime;
   private final ByteString nodes;
@@ -96,7 +109,36 @@ public final class SampoJoinDecider implements JoinDecider {
             .equals(application.settings().config().getValue(REQUIRED).origin().resource());
     this.nodes = ByteString.copyFromUtf8(prefix);
     this.address = cluster.selfAddress().toString();
-    cluster.registerOnMemberUp(() -> keepKey(application));
+    var method = settings.contactPointDiscovery().discoveryMethod();
+    this.discoversInSampo =
+        "sampo"
+            .equals(
+                method.equals("pekko.discovery")
+                    ? application.settings().config().getString("pekko.discovery.method")
+                    : method);
+    Adapter.toTyped(application)
+        .systemActorOf(awaitJoin(application), "sampo-join-" + UUID.randomUUID(), Props.empty());
+  }
+
+  /// With `min-nr-of-members`, the nodes of a cluster are not up for any length of time.
+  private Behavior<MemberEvent> awaitJoin(ActorSystem application) {
+    var cluster = Cluster.get(application);
+    return Behaviors.setup(context -> {
+      cluster.subscribe(
+          Adapter.toClassic(context.getSelf()),
+          ClusterEvent.initialStateAsEvents(),
+          MemberEvent.class);
+      return Behaviors.receiveMessage(event -> {
+        if (!event.member().uniqueAddress().equals(cluster.selfUniqueAddress())) {
+          return Behaviors.same();
+        }
+        // A node that ends without having joined hears only of its removal.
+        if (!(event instanceof ClusterEvent.MemberRemoved)) {
+          keepKey(application);
+        }
+        return Behaviors.stopped();
+      });
+    });
   }
 
   /// Puts the key of this node for the time that it runs. It leaves the cluster before its actor
@@ -123,7 +165,7 @@ public final class SampoJoinDecider implements JoinDecider {
       return Futures.successful(new JoinOtherSeedNodes(found.getAllSeedNodes()));
     }
     var decision = Futures.<JoinDecision>promise();
-    boolean mayForm = settings.newClusterEnabled() && haveResponded(found);
+    boolean mayForm = settings.newClusterEnabled() && haveResponded(found) && canBeFound(found);
     long begun = nanoTime.getAsLong();
     (mayForm ? isFirst(found) : CompletableFuture.completedStage(false))
         .whenComplete((first, failure) -> {
@@ -165,6 +207,23 @@ public final class SampoJoinDecider implements JoinDecider {
     return true;
   }
 
+  private boolean canBeFound(SeedNodesInformation found) {
+    boolean canBeFound =
+        found.getSeedNodesObservations().stream().anyMatch(this::isOwn)
+            || (found.getContactPoints().isEmpty() && !discoversInSampo);
+    if (!canBeFound) {
+      LOGGER.info(
+          "forms no cluster that others could not find: this node is not among the contact points"
+              + " {}. If it should be, check its service, and the port of Pekko Management",
+          found.getContactPoints());
+    }
+    return canBeFound;
+  }
+
+  private boolean isOwn(SeedNodesObservation response) {
+    return response.sourceAddress().toString().equals(address);
+  }
+
   /// Notes whether there is a key, and tells whether the waits of steps 2 and 3 are over.
   private boolean hasWaited(SeedNodesInformation found, boolean hasKey) {
     var since = hasKey ? null : Objects.requireNonNullElse(noKeySince, found.currentTime());
@@ -188,7 +247,7 @@ public final class SampoJoinDecider implements JoinDecider {
             Comparator.comparing(
                 SeedNodesObservation::contactPoint,
                 ServiceDiscovery.ResolvedTarget$.MODULE$.addressOrdering()))
-        .map(lowest -> lowest.sourceAddress().toString().equals(address))
+        .map(this::isOwn)
         .orElse(true);
   }
 

@@ -105,6 +105,9 @@ public final class SampoLease extends Lease {
   /// The last release, before whose end this owner would take its own key for another's.
   private CompletionStage<?> releasing = CompletableFuture.completedStage(null);
 
+  /// A key whose release has failed, so that it may still exist.
+  private volatile @Nullable Holding unreleased;
+
   /// Called by Pekko through reflection.
   public SampoLease(LeaseSettings settings, ExtendedActorSystem application) {
     this(settings, ClientSystem.get(application), LeaseUser.of(settings, application));
@@ -367,15 +370,17 @@ public final class SampoLease extends Lease {
   /// without the lease, before the returned stage completes. The lease of a singleton is given back
   /// when that has stopped.
   ///
-  /// @return true; fails with a [LeaseException] if no member answers. Then the lease ends when one
-  ///   does again, at the latest after `heartbeat-timeout`.
+  /// @return true; fails with a [LeaseException] if no member answers, also for an earlier release.
+  ///   Then the lease ends when one does again.
   @Override
   public CompletionStage<Boolean> release() {
     Attempt attempt;
     Callers waiting = null;
     Grant grant;
+    CompletionStage<?> earlier;
     CompletableFuture<Void> ended;
     synchronized (this) {
+      earlier = releasing;
       ended = beginRelease();
       attempt = acquiring;
       acquiring = null;
@@ -401,7 +406,15 @@ public final class SampoLease extends Lease {
     } else {
       result = user.stopped(system).thenCompose(stopped -> giveBack(grant.key));
     }
-    return result.whenComplete((released, failure) -> ended.complete(null));
+    return result
+        .thenCompose(released -> earlier)
+        .thenCompose(released -> giveBackAgain())
+        .whenComplete((released, failure) -> ended.complete(null));
+  }
+
+  private CompletionStage<Boolean> giveBackAgain() {
+    var left = unreleased;
+    return left == null ? CompletableFuture.completedStage(true) : giveBack(left);
   }
 
   /// The next attempt waits until the result is completed.
@@ -412,7 +425,11 @@ public final class SampoLease extends Lease {
   }
 
   private CompletionStage<Boolean> giveBack(Holding held) {
-    return held.release().handle((revoked, failure) -> released(failure));
+    return held.release()
+        .handle((revoked, failure) -> {
+          unreleased = failure == null ? null : held;
+          return released(failure);
+        });
   }
 
   private boolean released(@Nullable Throwable failure) {
