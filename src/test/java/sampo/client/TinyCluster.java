@@ -69,6 +69,11 @@ public final class TinyCluster implements AutoCloseable {
     return known.orElseGet(() -> raft.add(new MemberId(id), url));
   }
 
+  /// Adds a member whose port is the test's to open.
+  public void addAt(String url) {
+    publish(lastId + 1, url);
+  }
+
   /// Closes the port of a member and opens it again.
   TinyMember restart(TinyMember old) {
     old.close();
