@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import sampo.api.ask.AskProtocol;
 import sampo.client.Application;
+import sampo.client.HeldRequest;
 import sampo.client.TinyCluster;
 import sampo.client.TinyMember;
 import sampo.etcd.EtcdError;
@@ -232,6 +233,21 @@ final class ResolverLeaseTest {
 
     assertThatThrownBy(() -> done(result.join())).hasCauseInstanceOf(TimeoutException.class);
     await().until(() -> wins(other));
+  }
+
+  /// The resolver does so if `release-after` of its last decision ends at the next one.
+  @Test
+  void aReleaseRightAfterTheRequestDoesNotRefuseIt() {
+    var lease = lease(alone(), NAME);
+    var read = new HeldRequest(member, AskProtocol.Kind.RANGE);
+    var acquired = lease.acquire();
+    read.awaitArrival();
+
+    var released = lease.release();
+    read.respond(EtcdError.TIMEOUT);
+
+    assertThat(List.of(done(acquired), done(released))).containsExactly(true, false);
+    assertThat(lease.checkLease()).isTrue();
   }
 
   /// Before there was a list, the key of the lease was all that the resolver's user needed.

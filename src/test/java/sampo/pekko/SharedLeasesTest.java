@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import sampo.api.ask.AskProtocol.Kind;
 import sampo.client.ClientSettings;
 import sampo.client.ClientTime;
+import sampo.client.HeldRequest;
 import sampo.client.SampoClient;
 import sampo.client.TinyCluster;
 import sampo.client.TinyMember;
@@ -154,19 +155,15 @@ final class SharedLeasesTest {
     awaitEndOfFirstKey(client);
   }
 
+  /// The resolver releases each second until that succeeds, also throughout an outage.
   @Test
-  void noReleaseSucceedsWhileTheKeyMayExist() {
-    var client = SampoClient.create(application, settings);
-    var lease = acquire(client, 2).getFirst();
-    member.reject(Kind.TXN, EtcdError.PERMISSION_DENIED);
+  void aRepeatedReleaseDoesNotWaitForTheFirst() {
+    var lease = acquire(SampoClient.create(application, settings), 1).getFirst();
+    var first = new HeldRequest(member, Kind.LEASE_REVOKE);
+    var _ = lease.release();
+    first.awaitArrival();
 
-    for (var released : List.of(lease.release(), lease.release(), lease.release())) {
-      assertThatThrownBy(() -> get(released)).hasCauseInstanceOf(LeaseException.class);
-    }
-
-    member.serveAll();
-    assertThat(get(lease.release())).isTrue();
-    assertThat(get(client.get("pekko/leases/shard-0")).getCount()).isZero();
+    assertThat(lease.release().toCompletableFuture()).isCompletedWithValue(true);
   }
 
   @Test

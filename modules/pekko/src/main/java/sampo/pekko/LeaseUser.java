@@ -62,6 +62,11 @@ interface LeaseUser {
     return attempt.get();
   }
 
+  /// Whether a release during an attempt means that this user no longer wants the lease.
+  default boolean givesUpByRelease() {
+    return true;
+  }
+
   /// Whether this user may take the lease away from an owner.
   default boolean mayReplace(String owner) {
     return false;

@@ -65,6 +65,12 @@ final class LeasedResolver implements LeaseUser {
     return Duration.ZERO;
   }
 
+  /// The resolver may release the lease of its last decision just after it has asked for the next.
+  @Override
+  public boolean givesUpByRelease() {
+    return false;
+  }
+
   /// The resolver checks the lease at each decision, and only then. If it has the lease already, it
   /// downs the nodes without another call.
   @Override

@@ -82,7 +82,7 @@ final class OwnedKeys {
       lost.thenCompose(tell).whenComplete((stopped, failure) -> told.complete(null));
     }
 
-    /// Deletes the key, and may be called again. After a failure, it is deleted later.
+    /// Deletes the key. After a failure, it is deleted later.
     CompletionStage<?> release() {
       synchronized (OwnedKeys.this) {
         owners.release(key, revision);

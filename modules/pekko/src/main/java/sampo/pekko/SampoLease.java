@@ -105,9 +105,6 @@ public final class SampoLease extends Lease {
   /// The last release, before whose end this owner would take its own key for another's.
   private CompletionStage<?> releasing = CompletableFuture.completedStage(null);
 
-  /// A key whose release has failed, so that it may still exist.
-  private volatile @Nullable Holding unreleased;
-
   /// Called by Pekko through reflection.
   public SampoLease(LeaseSettings settings, ExtendedActorSystem application) {
     this(settings, ClientSystem.get(application), LeaseUser.of(settings, application));
@@ -370,17 +367,19 @@ public final class SampoLease extends Lease {
   /// without the lease, before the returned stage completes. The lease of a singleton is given back
   /// when that has stopped.
   ///
-  /// @return true; fails with a [LeaseException] if no member answers, also for an earlier release.
-  ///   Then the lease ends when one does again.
+  /// @return true if this owner no longer holds the lease. After a loss or an earlier release, its
+  ///   key may exist until a member answers. Fails with a [LeaseException] if none does now. False
+  ///   only for the resolver's lease, while that is being acquired.
   @Override
   public CompletionStage<Boolean> release() {
     Attempt attempt;
     Callers waiting = null;
     Grant grant;
-    CompletionStage<?> earlier;
     CompletableFuture<Void> ended;
     synchronized (this) {
-      earlier = releasing;
+      if (acquiring != null && acquiring.waiting != null && !user.givesUpByRelease()) {
+        return CompletableFuture.completedStage(false);
+      }
       ended = beginRelease();
       attempt = acquiring;
       acquiring = null;
@@ -406,15 +405,7 @@ public final class SampoLease extends Lease {
     } else {
       result = user.stopped(system).thenCompose(stopped -> giveBack(grant.key));
     }
-    return result
-        .thenCompose(released -> earlier)
-        .thenCompose(released -> giveBackAgain())
-        .whenComplete((released, failure) -> ended.complete(null));
-  }
-
-  private CompletionStage<Boolean> giveBackAgain() {
-    var left = unreleased;
-    return left == null ? CompletableFuture.completedStage(true) : giveBack(left);
+    return result.whenComplete((released, failure) -> ended.complete(null));
   }
 
   /// The next attempt waits until the result is completed.
@@ -425,11 +416,7 @@ public final class SampoLease extends Lease {
   }
 
   private CompletionStage<Boolean> giveBack(Holding held) {
-    return held.release()
-        .handle((revoked, failure) -> {
-          unreleased = failure == null ? null : held;
-          return released(failure);
-        });
+    return held.release().handle((revoked, failure) -> released(failure));
   }
 
   private boolean released(@Nullable Throwable failure) {
