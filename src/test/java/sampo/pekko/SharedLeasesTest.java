@@ -167,6 +167,25 @@ final class SharedLeasesTest {
   }
 
   @Test
+  void attemptsThatWereReleasedWhileTheyWaitedSendNothing() {
+    var client = SampoClient.create(application, settings);
+    var reads = new AtomicInteger();
+    var lease = acquire(client, 1).getFirst();
+    client.observe(operation -> _ -> reads.addAndGet(operation.equals("RANGE") ? 1 : 0));
+    var first = new HeldRequest(member, Kind.LEASE_REVOKE);
+    var _ = lease.release();
+    first.awaitArrival();
+    for (int i = 0; i < 20; i++) {
+      var _ = List.of(lease.acquire(), lease.release());
+    }
+
+    first.respond(EtcdError.TIMEOUT);
+
+    assertThat(get(lease.acquire())).isTrue();
+    assertThat(reads).hasValueLessThan(20);
+  }
+
+  @Test
   void aUserWhoMayReadOnlyTheKeysOfItsLeasesGetsThemAndLosesThem() {
     allowOnly("pekko/leases/shard-", "pekko/leases/shard.");
     var client = SampoClient.create(application, settings.withUser("shop", "pw"));

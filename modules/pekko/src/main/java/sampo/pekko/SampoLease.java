@@ -164,8 +164,9 @@ public final class SampoLease extends Lease {
   /// @param lost called once if the lease is lost after it was acquired, with the failure if there
   ///   is one; not called after [#release]. That also holds if this owner had the lease already. Of
   ///   more than 1,000 callbacks, the first and the latest are kept.
-  /// @return false if another owner has the lease, or if this one has released it meanwhile; fails
-  ///   with a [LeaseException] if the owner is unknown
+  /// @return false if another owner has the lease, if this one has released it meanwhile, or if the
+  ///   key of a failed release is still there; fails with a [LeaseException] if the owner is
+  ///   unknown
   @Override
   public CompletionStage<Boolean> acquire(Consumer<Optional<Throwable>> lost) {
     return request(lost);
@@ -200,11 +201,18 @@ public final class SampoLease extends Lease {
     after(operationTimeout(), () -> timeOut(attempt, mine));
     if (isNew) {
       release
-          .thenCompose(ended -> user.acquire(client, key, () -> takeIfFree(mine), mine.result))
+          .thenCompose(ended ->
+              isReleased(attempt)
+                  ? CompletableFuture.completedStage(Optional.<Holding>empty())
+                  : user.acquire(client, key, () -> takeIfFree(mine), mine.result))
           .whenComplete((taken, failure) ->
               end(attempt, failure == null ? taken : Optional.empty(), failure));
     }
     return mine.result;
+  }
+
+  private synchronized boolean isReleased(Attempt attempt) {
+    return attempt.isReleased;
   }
 
   /// An actor that has started again meanwhile goes on with the same lease.
@@ -367,9 +375,11 @@ public final class SampoLease extends Lease {
   /// without the lease, before the returned stage completes. The lease of a singleton is given back
   /// when that has stopped.
   ///
-  /// @return true if this owner no longer holds the lease. After a loss or an earlier release, its
-  ///   key may exist until a member answers. Fails with a [LeaseException] if none does now. False
-  ///   only for the resolver's lease, while that is being acquired.
+  /// After a loss or a failed release, the key stays until a member answers again. If this process
+  /// has ended by then, it stays for `heartbeat-timeout` more.
+  ///
+  /// @return true if this owner no longer holds the lease; false only for the resolver's, while it
+  ///   is being acquired; fails with a [LeaseException] if no member answers
   @Override
   public CompletionStage<Boolean> release() {
     Attempt attempt;
