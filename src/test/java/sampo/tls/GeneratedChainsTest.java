@@ -41,7 +41,14 @@ final class GeneratedChainsTest {
       "-dns:. -dns:z. -uri:10.0.0.9 -mail:@z -ip:#09000000ff00ff00";
 
   /// @param words those of each certificate, from the root
-  private record Sample(List<String> words, TestChain chain) {}
+  private record Sample(List<String> words, TestChain chain) {
+
+    /// Go 1.27 parses no such certificate, and earlier versions do. `NameRulesTest` has Sampo's
+    /// rules for it.
+    boolean hasMappedAddress() {
+      return words.stream().anyMatch(certificate -> certificate.contains("ip:::ffff:"));
+    }
+  }
 
   private final Random random = new Random(SEED);
   @TempDir private Path directory;
@@ -68,7 +75,7 @@ final class GeneratedChainsTest {
       for (Sample sample : samples) {
         boolean expected = serves(etcd, sample.chain());
         accepted += expected ? 1 : 0;
-        if (serves(sampo, sample.chain()) != expected) {
+        if (serves(sampo, sample.chain()) != expected && (expected || !sample.hasMappedAddress())) {
           differences.add(
               "only %s accepts %s".formatted(expected ? "etcd" : "Sampo", sample.words()));
         }

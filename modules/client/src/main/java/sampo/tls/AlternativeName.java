@@ -50,6 +50,11 @@ sealed interface AlternativeName {
     boolean isMapped() {
       return value.shiftRight(32).equals(BigInteger.valueOf(0xffff));
     }
+
+    /// The IPv4 address of a mapped one.
+    Address unmapped() {
+      return new Address(32, value.mod(BigInteger.ONE.shiftLeft(32)));
+    }
   }
 
   /// A DNS name, the host of a URI, or a mail address.

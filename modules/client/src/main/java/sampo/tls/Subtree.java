@@ -97,5 +97,14 @@ sealed interface Subtree {
           && address.isMapped() == base.isMapped()
           && address.value().xor(base.value()).bitLength() <= hostBits;
     }
+
+    /// A mapped address names the same host as its IPv4 address.
+    @Override
+    public boolean overlaps(AlternativeName name) {
+      return contains(name)
+          || (name instanceof Address address
+              && address.isMapped()
+              && contains(address.unmapped()));
+    }
   }
 }

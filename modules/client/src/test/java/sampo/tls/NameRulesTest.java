@@ -38,6 +38,9 @@ final class NameRulesTest {
     "+ip:10.0.0.0/9, ip:10.127.0.1, true",
     "+ip:10.0.0.0/9, ip:10.128.0.1, false",
     "+ip:0.0.0.0/0, ip:::1, false",
+    "-ip:10.0.0.0/9, ip:::ffff:10.0.0.1, false",
+    "-ip:10.0.0.0/9, ip:::ffff:10.128.0.1, true",
+    "+ip:::/1, ip:::ffff:10.0.0.1, false",
     "+dir:CN=leaf, '', false",
     "+dir:CN=other lax, '', true",
   })
