@@ -41,7 +41,7 @@ import sampo.tls.TestCa;
 @Tag("process")
 final class GatewayCertificateTest {
 
-  private static final TestCa CA = new TestCa("ca");
+  private static final TestCa CA = TestCa.strict("ca");
   private static final String DENIED = "etcdserver: permission denied";
   private static final String NO_USER = "etcdserver: user name is empty";
 

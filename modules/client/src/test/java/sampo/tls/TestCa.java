@@ -26,12 +26,15 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x509.AuthorityKeyIdentifier;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.CRLReason;
 import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.asn1.x509.KeyUsage;
 import org.bouncycastle.asn1.x509.NameConstraints;
+import org.bouncycastle.asn1.x509.SubjectKeyIdentifier;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 import org.bouncycastle.cert.CertIOException;
 import org.bouncycastle.cert.X509CertificateHolder;
@@ -54,6 +57,7 @@ public final class TestCa {
   private final X500Name name;
   private final KeyPair pair;
   private final NameConstraints names;
+  private final boolean isStrict;
   private final X509CertificateHolder certificate;
 
   public TestCa(String name) {
@@ -62,10 +66,18 @@ public final class TestCa {
 
   /// @param algorithm algorithm of the CA's key
   public TestCa(String name, String algorithm, int bits) {
-    this(new X500Name("CN=" + name), pair(algorithm, bits), Duration.ofDays(3650), null);
+    this(new X500Name("CN=" + name), pair(algorithm, bits), Duration.ofDays(3650), null, false);
   }
 
-  private TestCa(X500Name name, KeyPair pair, Duration validity, NameConstraints names) {
+  /// A CA with the extensions that OpenSSL's strict verification demands, as Python's does.
+  public static TestCa strict(String name) {
+    return new TestCa(
+        new X500Name("CN=" + name), pair("EC", 256), Duration.ofDays(3650), null, true);
+  }
+
+  private TestCa(
+      X500Name name, KeyPair pair, Duration validity, NameConstraints names, boolean isStrict) {
+    this.isStrict = isStrict;
     this.name = name;
     this.pair = pair;
     this.names = names;
@@ -77,7 +89,7 @@ public final class TestCa {
   ///
   /// @param names null for any
   TestCa reissued(Duration validity, NameConstraints names) {
-    return new TestCa(name, pair, validity, names);
+    return new TestCa(name, pair, validity, names, isStrict);
   }
 
   /// A certificate with its key pair.
@@ -227,9 +239,25 @@ public final class TestCa {
       if (constraints.isCA() && names != null) {
         builder.addExtension(Extension.nameConstraints, true, names);
       }
+      if (isStrict) {
+        addStrictExtensions(builder, constraints.isCA());
+      }
       return builder.build(signer());
     } catch (CertIOException e) {
       throw new UncheckedIOException(e);
+    }
+  }
+
+  private static void addStrictExtensions(X509v3CertificateBuilder builder, boolean isCa)
+      throws CertIOException {
+    byte[] keyOfTheCa = {1};
+    if (isCa) {
+      builder
+          .addExtension(Extension.subjectKeyIdentifier, false, new SubjectKeyIdentifier(keyOfTheCa))
+          .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign));
+    } else {
+      builder.addExtension(
+          Extension.authorityKeyIdentifier, false, new AuthorityKeyIdentifier(keyOfTheCa));
     }
   }
 
