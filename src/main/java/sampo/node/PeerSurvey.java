@@ -48,8 +48,8 @@ import sampo.startup.Standing;
 ///    runs or a firewall admits connections to the peer port only, another one starts at that port.
 ///    While nobody responds, the two are tried in turn.
 /// 2. It asks all others at once.
-/// 3. Until it is closed, it tells the standing of this process to every other that asks. A client
-///    is told that there is no leader, so that it waits or asks another member.
+/// 3. Until it is closed, it tells the standing of this process to each peer that asks. A client is
+///    told that there is no leader, so that it waits or asks another member.
 final class PeerSurvey implements AutoCloseable {
 
   private static final Duration MIN_ANSWER_TIMEOUT = Duration.ofSeconds(2);

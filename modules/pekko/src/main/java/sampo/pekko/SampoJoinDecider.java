@@ -62,6 +62,7 @@ import scala.concurrent.Future;
 ///    `sampo.pekko.time-to-live`, and another node does it.
 ///
 /// A node that the others cannot discover forms no cluster, because its key would block them.
+/// The exception is one that finds nobody by another discovery than Sampo's.
 public final class SampoJoinDecider implements JoinDecider {
 
   private static final Logger LOGGER = LoggerFactory.getLogger(SampoJoinDecider.class);
@@ -120,7 +121,7 @@ public final class SampoJoinDecider implements JoinDecider {
         .systemActorOf(awaitJoin(application), "sampo-join-" + UUID.randomUUID(), Props.empty());
   }
 
-  /// With `min-nr-of-members`, the nodes of a cluster are not up for any length of time.
+  /// Does not wait until the node is up: with `min-nr-of-members`, it can stay joining for long.
   private Behavior<MemberEvent> awaitJoin(ActorSystem application) {
     var cluster = Cluster.get(application);
     return Behaviors.setup(context -> {
