@@ -61,8 +61,8 @@ import scala.concurrent.Future;
 /// 6. If the first node fails before it has formed the cluster, its key is deleted after
 ///    `sampo.pekko.time-to-live`, and another node does it.
 ///
-/// A node that the others cannot discover forms no cluster, because its key would block them.
-/// The exception is one that finds nobody by another discovery than Sampo's.
+/// A node that the others cannot discover forms no cluster, because its key would block them. The
+/// exception is one that finds nobody by another discovery than Sampo's.
 public final class SampoJoinDecider implements JoinDecider {
 
   private static final Logger LOGGER = LoggerFactory.getLogger(SampoJoinDecider.class);
