@@ -1,5 +1,6 @@
 package sampo.client;
 
+import com.google.protobuf.ByteString;
 import java.util.concurrent.CompletableFuture;
 import sampo.api.ask.AskProtocol;
 import sampo.etcd.EtcdError;
@@ -18,6 +19,11 @@ public final class HeldRequest {
 
   public void awaitArrival() {
     ask.join();
+  }
+
+  /// The encoded message of etcd's API.
+  public ByteString request() {
+    return ask.join().request();
   }
 
   /// Serves the request, and loses the response.

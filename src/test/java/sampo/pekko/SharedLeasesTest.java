@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -34,6 +35,8 @@ import sampo.etcd.etcdserverpb.AuthRoleAddRequest;
 import sampo.etcd.etcdserverpb.AuthRoleGrantPermissionRequest;
 import sampo.etcd.etcdserverpb.AuthUserAddRequest;
 import sampo.etcd.etcdserverpb.AuthUserGrantRoleRequest;
+import sampo.etcd.etcdserverpb.PutRequest;
+import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.service.request.Caller;
 
 /// Many leases of one actor system, in manual time.
@@ -133,6 +136,36 @@ final class SharedLeasesTest {
 
     awaitEndOfFirstKey(client);
     assertThat(losses).hasValue(0);
+  }
+
+  /// A store that was emptied, or restored from a backup, gives the same revisions again.
+  @Test
+  void aRetriedReleaseSparesAnotherOwnerWhoseKeyHasTheSameRevision() throws IOException {
+    var client = SampoClient.create(application, settings);
+    var lease = acquire(client, 2).getFirst();
+    var own = get(client.get("pekko/leases/shard-0")).getKvs(0);
+    var held = new HeldRequest(member, Kind.TXN);
+    var _ = lease.release();
+    var deletion = TxnRequest.parseFrom(held.request());
+
+    try (var emptied = new TinyCluster()) {
+      var other =
+          SampoClient.create(application, settings.withContactPoints(emptied.start().address()));
+      long session = get(other.grantLease(Duration.ofHours(2))).getID();
+      assertThat(session).isNotEqualTo(own.getLease());
+      var put = PutRequest.newBuilder().setKey(own.getKey()).setLease(session).build();
+      long revision;
+      do {
+        revision = get(other.put(put)).getHeader().getRevision();
+      } while (revision < own.getModRevision());
+      assertThat(revision).isEqualTo(own.getModRevision());
+
+      get(other.txn(deletion));
+
+      assertThat(get(other.get(own.getKey())).getCount()).isOne();
+    }
+    get(client.txn(deletion));
+    assertThat(get(client.get(own.getKey())).getCount()).isZero();
   }
 
   /// Members give a lease its whole time to live again after an outage.

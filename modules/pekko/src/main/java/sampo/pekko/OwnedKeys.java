@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -19,11 +20,14 @@ import org.jspecify.annotations.Nullable;
 import sampo.client.ClientException;
 import sampo.client.SampoClient;
 import sampo.client.Session;
+import sampo.client.Transaction;
 import sampo.client.WatchUpdate;
 import sampo.etcd.EtcdError;
 import sampo.etcd.EtcdException;
+import sampo.etcd.etcdserverpb.Compare;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
+import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.etcd.etcdserverpb.TxnResponse;
 import sampo.etcd.etcdserverpb.WatchCreateRequest;
 import sampo.net.RetryPolicy;
@@ -229,14 +233,13 @@ final class OwnedKeys {
   }
 
   private CompletionStage<?> delete(ByteString key, long revision) {
+    long lease;
     synchronized (this) {
       deleting.add(key);
+      lease = Objects.requireNonNull(session).lease();
     }
     return client
-        .transaction()
-        .ifRevision(key, revision)
-        .delete(key)
-        .run()
+        .txn(deletion(key, revision, lease))
         .whenComplete((response, failure) -> {
           synchronized (this) {
             deleting.remove(key);
@@ -248,6 +251,16 @@ final class OwnedKeys {
             }
           }
         });
+  }
+
+  /// Deletes a key only as one session has put it. The revision alone does not say that: a store
+  /// that was emptied or restored may have given it to the key of another owner.
+  static TxnRequest deletion(ByteString key, long revision, long lease) {
+    var ofSession =
+        Compare.newBuilder().setKey(key).setTarget(Compare.CompareTarget.LEASE).setLease(lease);
+    return Transaction.request(txn -> txn.ifRevision(key, revision).delete(key)).toBuilder()
+        .addCompare(ofSession)
+        .build();
   }
 
   private void retryDeletions() {

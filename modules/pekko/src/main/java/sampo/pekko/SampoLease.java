@@ -317,8 +317,8 @@ public final class SampoLease extends Lease {
           }
           var theirs = found.getKvs(0);
           if (user.mayReplace(theirs.getValue().toStringUtf8())) {
-            var deletion = client.transaction().ifRevision(key, theirs.getModRevision());
-            return deletion.delete(key).run().thenApply(deletedOrChanged -> true);
+            var deletion = OwnedKeys.deletion(key, theirs.getModRevision(), theirs.getLease());
+            return client.txn(deletion).thenApply(deletedOrChanged -> true);
           }
           return user.followsHandOver()
               ? changesSoon(found.getHeader().getRevision(), callers)
