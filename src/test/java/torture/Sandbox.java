@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import process.fixture.Program;
 
 /// Separate namespaces for the whole run: a network without access to others, a process tree that
 /// ends as a whole, and private mounts. The kernel removes all of them with the last process, even
@@ -54,7 +55,9 @@ public final class Sandbox {
     words.add(java());
     words.addAll(JVM_FLAGS);
     words.addAll(properties());
-    words.add("-D%s=%s".formatted(SlowLinks.PROGRAM, System.getProperty(SlowLinks.PROGRAM, "")));
+    for (String tool : List.of(SlowLinks.PROGRAM, Program.NEWEST_ETCD_PROPERTY)) {
+      words.add("-D%s=%s".formatted(tool, System.getProperty(tool, "")));
+    }
     words.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
     words.addAll(arguments);
     return words;

@@ -42,7 +42,7 @@ final class AvailabilityTest {
   static void createTheBuild() throws IOException {
     Assumptions.assumeTrue(Sandbox.isAllowed(), "no network namespaces on this machine");
     Assumptions.assumeTrue(Program.onPath("nft"), "nftables is not installed");
-    Program.ETCD.missing().ifPresent(Assumptions::abort);
+    Program.NEWEST_ETCD.missing().ifPresent(Assumptions::abort);
     build = new Build(Folders.create("AvailabilityBuild-"));
     build.create();
   }

@@ -23,6 +23,7 @@ record Series(String name, List<Step> steps, boolean hasDefaultTimers) {
                   new Step.Outage(List.of(3)),
                   new Step.Partition(List.of(0)));
           case "outage" -> List.of(new Step.Outage(List.of()), new Step.Scale());
+          case "outages" -> Collections.nCopies(STEPS, new Step.Outage(List.of()));
           case "adoption" -> List.of(new Step.Change(Setup.ADOPTED));
           case "upgrade" -> List.of(new Step.Change(Setup.SAMPO), new Step.CrashOfTheOldest());
           default -> stepsOf(Integer.parseInt(name.replace("-defaults", "")));

@@ -118,7 +118,7 @@ public final class Trial {
               "--initial-advertise-peer-urls=%s:12380".formatted(url),
               "--listen-client-urls=%s:12379".formatted(url),
               "--advertise-client-urls=%s:12379".formatted(url));
-      new ProcessBuilder(network.on(i, Program.ETCD.command(flags)))
+      new ProcessBuilder(network.on(i, Program.NEWEST_ETCD.command(flags)))
           .directory(directory.toFile())
           .redirectErrorStream(true)
           .redirectOutput(directory.resolve("etcd-%d.log".formatted(i)).toFile())
