@@ -294,11 +294,13 @@ public final class SampoNode implements AutoCloseable {
       Running running = run(stopForRestart());
       state = running;
       watch(running);
-    } catch (InterruptedException | RuntimeException failed) {
+    } catch (InterruptedException | RuntimeException | Error failed) {
       if (closing.compareAndSet(false, true)) {
-        fail(String.valueOf(failed.getMessage()));
+        fail(failed instanceof Error ? failed.toString() : String.valueOf(failed.getMessage()));
+        close(GRACE_AFTER_FAILURE);
+      } else {
+        end();
       }
-      end();
     } finally {
       changing.unlock();
     }
@@ -382,16 +384,35 @@ public final class SampoNode implements AutoCloseable {
     if (!(state instanceof Running running) || running.core() != core) {
       return;
     }
+    boolean restarts = false;
+    try {
+      restarts = startAgainIfThatHelps(core);
+    } finally {
+      if (!restarts && closing.compareAndSet(false, true)) {
+        stopAfterFailure(core);
+      }
+    }
+  }
+
+  private boolean startAgainIfThatHelps(Core core) {
     if (core.isInWrongCluster()) {
       startAgainLater("to ask the others for its cluster");
-      return;
+      return true;
     }
     if (core.prepareRepair() && repairs.tryAcquire(core.nanoTime())) {
       startAgainLater("to replace damaged data: " + core.status().explainFailure());
-      return;
+      return true;
     }
-    if (closing.compareAndSet(false, true)) {
+    return false;
+  }
+
+  /// The member ends also if the explanation throws, as for a class of a replaced jar. Otherwise it
+  /// would neither serve nor be started again, and [#close] would never return.
+  private void stopAfterFailure(Core core) {
+    failure = "its actors have ended, and the log says why";
+    try {
       fail(core.explainFailure() + MemberStartup.wayBack(core, settings));
+    } finally {
       close(GRACE_AFTER_FAILURE);
     }
   }
@@ -450,9 +471,12 @@ public final class SampoNode implements AutoCloseable {
       switch (state) {
         case Restarting restarting -> close(restarting.stopGrace());
         case Running running -> {
-          running.core().status().candidacy().noteStopping();
-          running.core().transferLeadership();
-          close(running.core().stopGrace());
+          try {
+            running.core().status().candidacy().noteStopping();
+            running.core().transferLeadership();
+          } finally {
+            close(running.core().stopGrace());
+          }
         }
       }
     }
