@@ -213,9 +213,10 @@ record Steps(Options options, Set<Stage> due) {
   }
 
   /// The command that each failure of the simulator advises. It must not compile, because other
-  /// stages use the classes meanwhile.
+  /// stages use the classes meanwhile. A property of the JVM activates a profile only with a value.
   private static Step replay() {
-    var built = "MAVEN_OPTS=-Dbuilt " + Environment.forCommands(System.getenv()).get("MAVEN_OPTS");
+    var own = Environment.forCommands(System.getenv()).get("MAVEN_OPTS");
+    var built = "MAVEN_OPTS=-Dbuilt=true " + own;
     var words = concat(List.of("env", built), split("ops/simulate --seeds 1 --from 1"));
     return new Command(Role.TEST, "ops/simulate", words);
   }
