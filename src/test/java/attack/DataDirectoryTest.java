@@ -38,7 +38,10 @@ import sampo.etcd.etcdserverpb.RangeRequest;
 @Tag("slow")
 final class DataDirectoryTest {
 
-  private static final String DIGITS = "balance 1234567890";
+  /// The tests share a store. With one value, a test could change an older revision of it.
+  private static final String BALANCE = "balance 1234567890";
+
+  private static final String DEPOSIT = "deposit 9081726354";
 
   @RegisterExtension static final Cluster cluster = Cluster.of(3).withElections();
 
@@ -72,14 +75,14 @@ final class DataDirectoryTest {
   }
 
   /// Changes one digit of a value in the tables of a member's store.
-  private static void flipDigit(Member member) throws IOException {
+  private static void flipDigit(Member member, String value) throws IOException {
     try (Stream<Path> files = Files.list(folder(member, "store"))) {
       for (Path file : files.filter(it -> it.toString().endsWith(".sst")).toList()) {
         String content = Files.readString(file, StandardCharsets.ISO_8859_1);
-        int at = content.indexOf(DIGITS);
+        int at = content.indexOf(value);
         if (at >= 0) {
           try (var bytes = new RandomAccessFile(file.toFile(), "rw")) {
-            bytes.seek(at + DIGITS.length() - 1);
+            bytes.seek(at + value.length() - 1);
             bytes.write('9');
           }
           return;
@@ -104,7 +107,7 @@ final class DataDirectoryTest {
         .until(() -> victim.log().stream().anyMatch(line -> line.contains("store.damaged")));
     put("meanwhile", "written");
     victim.awaitServing();
-    assertThat(get(victim, "account")).isEqualTo(DIGITS);
+    assertThat(get(victim, "account")).isEqualTo(BALANCE);
     assertThat(get(victim, "meanwhile")).isEqualTo("written");
     Awaitility.await("the end of the alarm").until(() -> alarms().isEmpty());
   }
@@ -124,19 +127,19 @@ final class DataDirectoryTest {
     Folders.delete(folder(victim, "store-index"));
     victim.start();
     victim.awaitServing();
-    assertThat(get(victim, "account")).isEqualTo(DIGITS);
+    assertThat(get(victim, "account")).isEqualTo(DEPOSIT);
     assertThat(get(victim, "meanwhile")).isEqualTo("written");
     Awaitility.await("the end of the alarm").until(() -> alarms().isEmpty());
   }
 
   @Test
   void aFlippedDigitIsNeverServed() throws IOException {
-    put("account", DIGITS);
+    put("account", BALANCE);
     cluster.awaitEverywhere();
     Member victim = cluster.awaitFollower();
     stop(victim);
     cluster.heal();
-    flipDigit(victim);
+    flipDigit(victim, BALANCE);
     Throwable refused = catchThrowable(() -> get(victim, "account"));
     assertThat(Status.fromThrowable(refused).getCode()).isEqualTo(Status.Code.UNAVAILABLE);
     assertFoundAndRepaired(victim);
@@ -144,7 +147,7 @@ final class DataDirectoryTest {
 
   @Test
   void aFlippedDigitThatNobodyReadsIsFoundByAScan() throws IOException {
-    put("account", DIGITS);
+    put("account", DEPOSIT);
     cluster.awaitEverywhere();
     Member follower = cluster.awaitFollower();
     long id = follower.status().getHeader().getMemberId();
@@ -156,7 +159,7 @@ final class DataDirectoryTest {
     Member victim = new Member(Program.SAMPO, scanning, cluster.folder().resolve("scan.log"));
     victim.start();
     victim.awaitServing();
-    flipDigit(victim);
+    flipDigit(victim, DEPOSIT);
     assertFoundAndRepairable(victim, id);
     stop(victim);
     cluster.heal();
