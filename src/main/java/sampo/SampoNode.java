@@ -14,6 +14,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -296,8 +297,8 @@ public final class SampoNode implements AutoCloseable {
       watch(running);
     } catch (InterruptedException | RuntimeException | Error failed) {
       if (closing.compareAndSet(false, true)) {
-        fail(failed instanceof Error ? failed.toString() : String.valueOf(failed.getMessage()));
-        close(GRACE_AFTER_FAILURE);
+        stopAfterFailure(() ->
+            failed instanceof Error ? failed.toString() : String.valueOf(failed.getMessage()));
       } else {
         end();
       }
@@ -389,7 +390,7 @@ public final class SampoNode implements AutoCloseable {
       restarts = startAgainIfThatHelps(core);
     } finally {
       if (!restarts && closing.compareAndSet(false, true)) {
-        stopAfterFailure(core);
+        stopAfterFailure(() -> core.explainFailure() + MemberStartup.wayBack(core, settings));
       }
     }
   }
@@ -408,18 +409,14 @@ public final class SampoNode implements AutoCloseable {
 
   /// The member ends also if the explanation throws, as for a class of a replaced jar. Otherwise it
   /// would neither serve nor be started again, and [#close] would never return.
-  private void stopAfterFailure(Core core) {
+  private void stopAfterFailure(Supplier<String> explanation) {
     failure = "its actors have ended, and the log says why";
     try {
-      fail(core.explainFailure() + MemberStartup.wayBack(core, settings));
+      failure = explanation.get();
+      LOGGER.error(FATAL, "{} stops: {}", settings.name(), failure);
     } finally {
       close(GRACE_AFTER_FAILURE);
     }
-  }
-
-  private void fail(String reason) {
-    failure = reason;
-    LOGGER.error(FATAL, "{} stops: {}", settings.name(), reason);
   }
 
   /// Removes this member from its cluster, then stops it. The others go on with a smaller quorum.

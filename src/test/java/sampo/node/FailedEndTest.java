@@ -12,7 +12,9 @@ import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,7 +31,7 @@ import sampo.fixture.Nodes;
 final class FailedEndTest {
 
   private final Logger logger = (Logger) LoggerFactory.getLogger("sampo.node");
-  private final AtomicBoolean hasThrown = new AtomicBoolean();
+  private final Set<String> stepsToFail = ConcurrentHashMap.newKeySet();
   private final Nodes nodes = new Nodes();
 
   FailedEndTest() throws IOException {}
@@ -42,12 +44,13 @@ final class FailedEndTest {
   }
 
   /// Logback lets an `Error` of an appender reach the code that logs.
-  private void throwOnceAt(String words) {
+  private void throwOnceAtEach(List<String> steps) {
+    stepsToFail.addAll(steps);
     var appender =
         new AppenderBase<ILoggingEvent>() {
           @Override
           protected void append(ILoggingEvent event) {
-            if (event.getMessage().contains(words) && !hasThrown.getAndSet(true)) {
+            if (stepsToFail.removeIf(event.getMessage()::contains)) {
               throw new NoClassDefFoundError("planted");
             }
           }
@@ -69,12 +72,13 @@ final class FailedEndTest {
     }
   }
 
-  /// A single member stops for a corrupt journal, and one with peers starts again.
+  /// A single member stops for a corrupt journal, and one with peers starts again, or stops if that
+  /// throws.
   @ParameterizedTest
-  @CsvSource({"1, stops:", "3, starts again"})
-  void aMemberEndsAlthoughItsEndOrRestartThrows(int members, String step) throws Exception {
+  @CsvSource({"1, stops:", "3, starts again", "3, starts again|stops:"})
+  void aMemberEndsAlthoughItsEndOrRestartThrows(int members, String steps) throws Exception {
     nodes.startCluster(members);
-    throwOnceAt(step);
+    throwOnceAtEach(List.of(steps.split("\\|")));
     // Without an end, its close would never return.
     var node = nodes.nodes.removeFirst();
     emptyManifests(nodes.directory.resolve("m1/member/journal"));
@@ -84,7 +88,7 @@ final class FailedEndTest {
     var stopped = node.whenStopped().toCompletableFuture();
     assertThatThrownBy(() -> stopped.get(Member.TIMEOUT.toSeconds(), SECONDS))
         .hasCauseInstanceOf(SampoNode.Stopped.class);
-    assertThat(hasThrown).isTrue();
+    assertThat(stepsToFail).isEmpty();
     assertThat(node.exitCode()).isOne();
   }
 }
