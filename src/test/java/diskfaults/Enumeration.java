@@ -9,20 +9,30 @@ import static org.assertj.core.api.Assertions.assertThat;
 import actors.ChildJvm;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import process.fixture.Folders;
+import process.fixture.Member;
 
 /// Runs a [Sample] of trials in a [TrialProcess], and in another one if that crashes. The scenes of
 /// a test share the process, because its first member costs as much as many trials.
 final class Enumeration implements AutoCloseable {
+
+  /// A trial awaits several steps, each with its own timeout.
+  private static final Duration MAX_COMMAND_TIME = Member.TIMEOUT.multipliedBy(5);
 
   private final Sample sample =
       new Sample(
@@ -33,7 +43,7 @@ final class Enumeration implements AutoCloseable {
   private final Path directory = Folders.createInMemory("diskfaults-").toRealPath();
 
   /// The lines that the child has printed since the last command.
-  private final List<String> log = new ArrayList<>();
+  private final List<String> log = Collections.synchronizedList(new ArrayList<>());
 
   private @Nullable Process child;
 
@@ -114,6 +124,24 @@ final class Enumeration implements AutoCloseable {
     var asked = requireNonNull(child);
     asked.outputWriter().append(command).append('\n').flush();
     log.clear();
+    // Only the end of the child interrupts a read from it.
+    var response = new FutureTask<@Nullable String>(() -> readResponse(asked, command));
+    Thread.startVirtualThread(response);
+    try {
+      String line = response.get(MAX_COMMAND_TIME.toSeconds(), TimeUnit.SECONDS);
+      if (line == null) {
+        asked.waitFor();
+        child = null;
+      }
+      return line;
+    } catch (ExecutionException | TimeoutException failed) {
+      throw new IOException(
+          "no response to %s with %s: %s".formatted(command, sample, log), failed);
+    }
+  }
+
+  /// @return null at the end of the output
+  private @Nullable String readResponse(Process asked, String command) throws IOException {
     var lines = asked.inputReader();
     for (String line = lines.readLine(); line != null; line = lines.readLine()) {
       log.add(line);
@@ -124,8 +152,6 @@ final class Enumeration implements AutoCloseable {
         return line.substring(TrialProcess.RESPONSE.length());
       }
     }
-    asked.waitFor();
-    child = null;
     return null;
   }
 
