@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,10 +30,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import sampo.api.ask.AskProtocol;
 import sampo.client.Application;
+import sampo.client.ClientSettings;
 import sampo.client.HeldRequest;
+import sampo.client.SampoClient;
 import sampo.client.TinyCluster;
 import sampo.client.TinyMember;
 import sampo.etcd.EtcdError;
+import sampo.etcd.etcdserverpb.TxnRequest;
 
 /// The lease of the strategy `lease-majority`, asked for as the resolver does. A refusal downs the
 /// side that asks, so this class finds a lease that refuses the only side, or serves both.
@@ -120,6 +124,24 @@ final class ResolverLeaseTest {
     await().until(() -> !lease(first, NAME).checkLease());
     assertThat(done(lease(first, NAME).release())).isTrue();
     assertThat(done(lease(otherSide, NAME).acquire())).isFalse();
+  }
+
+  @Test
+  void aTakeoverSparesAnotherOwnerWhoseKeyHasTheSameRevision() throws IOException {
+    var first = alone();
+    var second = beside(first);
+    assertThat(done(lease(first, NAME).acquire())).isTrue();
+    var old = done(ClientSystem.get(first).client().get("pekko/leases/" + NAME)).getKvs(0);
+    var held = new HeldRequest(member, AskProtocol.Kind.TXN);
+    var _ = lease(second, NAME).acquire();
+    var deletion = TxnRequest.parseFrom(held.request());
+
+    try (var emptied = new TinyCluster()) {
+      var toEmptied =
+          ClientSettings.of(first.settings().config()).withContactPoints(emptied.start().address());
+      var other = SampoClient.create(first, toEmptied);
+      assertThat(done(SameRevision.survives(other, old, deletion))).isTrue();
+    }
   }
 
   @Test

@@ -35,7 +35,6 @@ import sampo.etcd.etcdserverpb.AuthRoleAddRequest;
 import sampo.etcd.etcdserverpb.AuthRoleGrantPermissionRequest;
 import sampo.etcd.etcdserverpb.AuthUserAddRequest;
 import sampo.etcd.etcdserverpb.AuthUserGrantRoleRequest;
-import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.service.request.Caller;
 
@@ -138,7 +137,6 @@ final class SharedLeasesTest {
     assertThat(losses).hasValue(0);
   }
 
-  /// A store that was emptied, or restored from a backup, gives the same revisions again.
   @Test
   void aRetriedReleaseSparesAnotherOwnerWhoseKeyHasTheSameRevision() throws IOException {
     var client = SampoClient.create(application, settings);
@@ -151,18 +149,7 @@ final class SharedLeasesTest {
     try (var emptied = new TinyCluster()) {
       var other =
           SampoClient.create(application, settings.withContactPoints(emptied.start().address()));
-      long session = get(other.grantLease(Duration.ofHours(2))).getID();
-      assertThat(session).isNotEqualTo(own.getLease());
-      var put = PutRequest.newBuilder().setKey(own.getKey()).setLease(session).build();
-      long revision;
-      do {
-        revision = get(other.put(put)).getHeader().getRevision();
-      } while (revision < own.getModRevision());
-      assertThat(revision).isEqualTo(own.getModRevision());
-
-      get(other.txn(deletion));
-
-      assertThat(get(other.get(own.getKey())).getCount()).isOne();
+      assertThat(get(SameRevision.survives(other, own, deletion))).isTrue();
     }
     get(client.txn(deletion));
     assertThat(get(client.get(own.getKey())).getCount()).isZero();
