@@ -211,9 +211,9 @@ public final class SampoNode implements AutoCloseable {
     } catch (IOException taken) {
       core.close(TERMINATION);
       throw new InvalidSettings("cannot listen for clients: " + taken.getMessage());
-    } catch (InterruptedException interrupted) {
+    } catch (InterruptedException | Error failed) {
       core.close(TERMINATION);
-      throw interrupted;
+      throw failed;
     } catch (RuntimeException failed) {
       core.close(TERMINATION);
       if (core.isInWrongCluster()) {
@@ -297,14 +297,22 @@ public final class SampoNode implements AutoCloseable {
       watch(running);
     } catch (InterruptedException | RuntimeException | Error failed) {
       if (closing.compareAndSet(false, true)) {
-        stopAfterFailure(() ->
-            failed instanceof Error ? failed.toString() : String.valueOf(failed.getMessage()));
+        stopAfterFailure(() -> explainFailedRestart(failed));
       } else {
         end();
       }
     } finally {
       changing.unlock();
     }
+  }
+
+  /// The message of an `Error` says little without its class, its causes and its stack.
+  private String explainFailedRestart(Throwable failed) {
+    if (failed instanceof Error) {
+      LOGGER.error("{} has failed to start again", settings.name(), failed);
+      return failed.toString();
+    }
+    return String.valueOf(failed.getMessage());
   }
 
   /// @return the settings of the next startup

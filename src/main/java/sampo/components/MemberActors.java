@@ -13,10 +13,14 @@ import actors.peers.JoinRequests;
 import actors.snapshot.CommitLatency;
 import actors.snapshot.SnapshotTransfer;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.random.RandomGeneratorFactory;
 import java.util.stream.Collectors;
@@ -42,13 +46,20 @@ public record MemberActors(
     PeerContacts contacts,
     StoreTransfers transfers) {
 
+  /// How long a failed startup waits for its actors to stop.
+  private static final Duration TERMINATION = Duration.ofSeconds(10);
+
   /// Starts the actors and the connections to peers. Recovery of the journal begins; it has ended
   /// once the status of the member says so.
   ///
   /// @param folder takes a snapshot of another member's store, if this member needs one
   /// @param assembled see [Guardian.Context]
+  /// @param onFailure takes the actor system, for the caller to close if this or a later step fails
   public static MemberActors start(
-      MemberComponents parts, DataDirectory folder, CompletionStage<?> assembled) {
+      MemberComponents parts,
+      DataDirectory folder,
+      CompletionStage<?> assembled,
+      CloseStack onFailure) {
     var config = parts.config();
     var heartbeats = unanswered(parts);
     var inboundFilter = inboundFilter(parts);
@@ -64,6 +75,7 @@ public record MemberActors(
                 context(parts, heartbeats, commits, fetchSnapshot, started, assembled)),
             NodeConfig.SYSTEM,
             parts.certificates().setup(config, parts.peers()).withSetup(inboundFilter));
+    onFailure.add(() -> stop(system));
     StalledConnections.abortAtEndOf(system);
     var actors = await(started, system, parts.status());
     transfer.complete(new StoreTransfers(parts, system, actors, folder.received(), commits));
@@ -85,6 +97,12 @@ public record MemberActors(
           actors.raft().tell(new Raft.DiskStall(DiskWriter.STORE, lasts));
         });
     return new MemberActors(system, actors.raft(), actors.applier(), contacts, transfer.join());
+  }
+
+  private static void stop(ActorSystem<Guardian.Message> system)
+      throws ExecutionException, InterruptedException, TimeoutException {
+    system.tell(Guardian.Message.STOP);
+    system.getWhenTerminated().toCompletableFuture().get(TERMINATION.toSeconds(), TimeUnit.SECONDS);
   }
 
   private static Guardian.Started await(

@@ -42,7 +42,7 @@ public record MemberState(
       var rejected = new InvalidSettings(String.valueOf(tooLarge.getMessage()));
       rejected.initCause(tooLarge);
       throw rejected;
-    } catch (RuntimeException unreadable) {
+    } catch (RuntimeException | Error unreadable) {
       backend.close();
       throw unreadable;
     }

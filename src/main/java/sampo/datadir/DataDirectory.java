@@ -113,7 +113,7 @@ public final class DataDirectory implements AutoCloseable {
         claimed.manifest.write(folder);
         claimed.opened.add(new OpenedDirectory(folder));
         return claimed;
-      } catch (IOException | RuntimeException refused) {
+      } catch (IOException | RuntimeException | Error refused) {
         lock.close();
         throw refused;
       }

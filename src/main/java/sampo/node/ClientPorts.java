@@ -102,7 +102,7 @@ final class ClientPorts implements AutoCloseable {
       var monitors = new ConnectionLimit(MONITORS).telling(handshakes);
       ports.listen(settings.metricsUrls(), parts.certificates(), http.observing(), monitors);
       return ports;
-    } catch (IOException | RuntimeException failed) {
+    } catch (IOException | RuntimeException | Error failed) {
       open.close();
       throw failed;
     }

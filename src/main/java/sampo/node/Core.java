@@ -54,6 +54,7 @@ public final class Core {
   private final StoreFailures failures;
   private final FileChecks files;
   private final CloseStack background;
+  private final Duration stopGrace;
 
   private Core(
       DataDirectory folder,
@@ -68,6 +69,7 @@ public final class Core {
     this.checks = checks;
     this.failures = failures;
     this.background = background;
+    this.stopGrace = parts.config().file().getDuration("sampo.limits.stop-grace");
     this.files = background.add(new FileChecks(parts, folder, actors));
   }
 
@@ -106,7 +108,7 @@ public final class Core {
         return start(settings, given, false);
       }
       throw new InvalidSettings(folder.explain(unusable));
-    } catch (RuntimeException refused) {
+    } catch (RuntimeException | Error refused) {
       folder.close();
       throw refused;
     }
@@ -114,7 +116,8 @@ public final class Core {
 
   private static Core start(DataDirectory folder, Settings given, Time time) {
     var background = new CloseStack();
-    var store = new CloseStack();
+    // The store and the actors that write to it. After the startup, close(Duration) ends them.
+    var onFailure = new CloseStack();
     try {
       var config = configure(folder.settings());
       var disk = background.add(DiskSpace.open(config, time));
@@ -123,17 +126,17 @@ public final class Core {
           (peer, since) -> contacts.join().holdSince(peer, since);
       var parts =
           MemberComponents.open(
-              config, time, disk, connections, folder.members()::follow, background, store);
+              config, time, disk, connections, folder.members()::follow, background, onFailure);
       var named = parts.state().members().membership();
       folder.requireOwn(
           given,
           named == null ? null : Membership.of(named),
           parts.state().members().nameOf(config.settings().memberId()));
       background.add(folder.received());
-      return start(folder, parts, contacts, background);
-    } catch (RuntimeException failed) {
+      return start(folder, parts, contacts, background, onFailure);
+    } catch (RuntimeException | Error failed) {
       background.close();
-      store.close();
+      onFailure.close();
       throw failed;
     }
   }
@@ -153,10 +156,11 @@ public final class Core {
       DataDirectory folder,
       MemberComponents parts,
       CompletableFuture<PeerContacts> contacts,
-      CloseStack background) {
+      CloseStack background,
+      CloseStack onFailure) {
     var assembled = new CompletableFuture<Void>();
     try {
-      var actors = MemberActors.start(parts, folder, assembled);
+      var actors = MemberActors.start(parts, folder, assembled, onFailure);
       contacts.complete(actors.contacts());
       background.add(actors.transfers());
       background.add(Checkpoints.start(parts, actors.applier()));
@@ -340,7 +344,7 @@ public final class Core {
 
   /// How long calls in flight may take when the member is told to stop.
   public Duration stopGrace() {
-    return parts.config().file().getDuration("sampo.limits.stop-grace");
+    return stopGrace;
   }
 
   /// Stops the actors, then closes the store, which nothing writes to any more.

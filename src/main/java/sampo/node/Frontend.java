@@ -97,7 +97,7 @@ public final class Frontend {
       var frontend = open(core, open);
       frontend.threads().forEach(threads -> threads.broken().exceptionally(core::end));
       return frontend;
-    } catch (IOException | RuntimeException failed) {
+    } catch (IOException | RuntimeException | Error failed) {
       open.close();
       throw failed;
     }

@@ -49,7 +49,7 @@ final class EarlyFailureTest {
       var parts =
           MemberComponents.open(config, Time.SYSTEM, disk, (_, _) -> true, _ -> {}, open, open);
       var assembled = new CompletableFuture<Void>();
-      var actors = MemberActors.start(parts, folder, assembled);
+      var actors = MemberActors.start(parts, folder, assembled, new CloseStack());
       try {
         parts.status().awaitRecovery(TIMEOUT.toMillis());
         actors.raft().tell(new Raft.Applied(Long.MAX_VALUE));

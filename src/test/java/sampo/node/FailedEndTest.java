@@ -32,6 +32,7 @@ final class FailedEndTest {
 
   private final Logger logger = (Logger) LoggerFactory.getLogger("sampo.node");
   private final Set<String> stepsToFail = ConcurrentHashMap.newKeySet();
+  private final Set<String> loggedCauses = ConcurrentHashMap.newKeySet();
   private final Nodes nodes = new Nodes();
 
   FailedEndTest() throws IOException {}
@@ -50,6 +51,9 @@ final class FailedEndTest {
         new AppenderBase<ILoggingEvent>() {
           @Override
           protected void append(ILoggingEvent event) {
+            if (event.getThrowableProxy() != null) {
+              loggedCauses.add(event.getThrowableProxy().getMessage());
+            }
             if (stepsToFail.removeIf(event.getMessage()::contains)) {
               throw new NoClassDefFoundError("planted");
             }
@@ -90,5 +94,6 @@ final class FailedEndTest {
         .hasCauseInstanceOf(SampoNode.Stopped.class);
     assertThat(stepsToFail).isEmpty();
     assertThat(node.exitCode()).isOne();
+    assertThat(loggedCauses.contains("planted")).isEqualTo(steps.contains("starts again"));
   }
 }
