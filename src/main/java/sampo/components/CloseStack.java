@@ -26,7 +26,7 @@ public final class CloseStack implements AutoCloseable {
     while (!parts.isEmpty()) {
       try {
         parts.pop().close();
-      } catch (Exception failed) {
+      } catch (Exception | Error failed) {
         LOGGER.warn("a part of the member could not be closed", failed);
       }
     }

@@ -80,6 +80,22 @@ public record MemberActors(
     var actors = await(started, system, parts.status());
     transfer.complete(new StoreTransfers(parts, system, actors, folder.received(), commits));
     var contacts = PeerContacts.of(system);
+    registerMetrics(parts, system, inboundFilter, heartbeats);
+    parts
+        .state()
+        .files()
+        .onStall(lasts -> {
+          parts.status().noteStall(DiskWriter.STORE, lasts);
+          actors.raft().tell(new Raft.DiskStall(DiskWriter.STORE, lasts));
+        });
+    return new MemberActors(system, actors.raft(), actors.applier(), contacts, transfer.join());
+  }
+
+  private static void registerMetrics(
+      MemberComponents parts,
+      ActorSystem<?> system,
+      InboundFilter inboundFilter,
+      UnansweredHeartbeats heartbeats) {
     RemotingClients.of(system).register(parts.instruments().registry());
     inboundFilter.refusals().register(parts.instruments().registry());
     PeerTraffic.of(system)
@@ -89,14 +105,6 @@ public record MemberActors(
                 parts.peers().members().entrySet().stream()
                     .collect(Collectors.toMap(Map.Entry::getValue, Map.Entry::getKey)),
             heartbeats);
-    parts
-        .state()
-        .files()
-        .onStall(lasts -> {
-          parts.status().noteStall(DiskWriter.STORE, lasts);
-          actors.raft().tell(new Raft.DiskStall(DiskWriter.STORE, lasts));
-        });
-    return new MemberActors(system, actors.raft(), actors.applier(), contacts, transfer.join());
   }
 
   private static void stop(ActorSystem<Guardian.Message> system)
