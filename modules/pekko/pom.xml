@@ -12,7 +12,7 @@
   </parent>
   <artifactId>sampo-pekko</artifactId>
   <name>Sampo for Pekko</name>
-  <description>Leases, service discovery, Cluster Bootstrap, health checks and durable state of Apache Pekko on Sampo or etcd.</description>
+  <description>Leases, service discovery, Cluster Bootstrap, health checks and persistence of Apache Pekko on Sampo or etcd.</description>
 
   <properties>
     <maven.compiler.release>${application.release}</maven.compiler.release>
@@ -57,7 +57,7 @@
       <version>${pekko.version}</version>
       <scope>provided</scope>
     </dependency>
-    <!-- the durable state store; it brings Pekko Persistence -->
+    <!-- the journal and the durable state store; it brings Pekko Persistence -->
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-persistence-query_${scala.binary}</artifactId>

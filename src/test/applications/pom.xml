@@ -18,6 +18,7 @@
     <module>client-last</module>
     <module>oldest-pekko</module>
     <module>oldest-persistence</module>
+    <module>persistence-tck</module>
     <module>oldest-adapters</module>
     <module>remembered-entities</module>
     <module>older-grpc</module>

@@ -38,7 +38,7 @@
         <artifactId>exec-maven-plugin</artifactId>
         <configuration>
           <environmentVariables>
-            <!-- as in docs/guides/durable-state.md -->
+            <!-- as in docs/guides/persistence.md -->
             <JDK_JAVA_OPTIONS>--add-opens=java.base/sun.nio.ch=ALL-UNNAMED --add-opens=java.base/java.nio=ALL-UNNAMED</JDK_JAVA_OPTIONS>
           </environmentVariables>
         </configuration>

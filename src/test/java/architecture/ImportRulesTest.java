@@ -73,7 +73,8 @@ final class ImportRulesTest {
           cli.process
           cli.text
 
-          pekko.ask pekko.state
+          pekko.ask pekko.journal pekko.state
+          pekko.plugin
           pekko
           pekko.node
 

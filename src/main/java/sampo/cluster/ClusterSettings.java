@@ -44,7 +44,11 @@ record ClusterSettings(
       Set.of("members", "name", "data-dir", "peer-secret-file", "flags");
 
   private static final String RESERVED = "reserved-prefixes";
-  private static final String STATE_PREFIX = "pekko.persistence.state.sampo.prefix";
+  private static final List<String> DATA_PREFIXES =
+      List.of(
+          "pekko.persistence.state.sampo.prefix",
+          "pekko.persistence.journal.sampo.prefix",
+          "pekko.persistence.snapshot-store.sampo.prefix");
   private static final List<String> COORDINATION_PREFIXES =
       List.of(
           "pekko.coordination.lease.sampo.prefix",
@@ -95,14 +99,14 @@ record ClusterSettings(
     }
   }
 
-  /// An empty prefix, or one around the durable states, would give the room to the application's
-  /// data.
+  /// An empty prefix, or one around those of Pekko Persistence, would give the room to the
+  /// application's data.
   private static List<ByteString> reserved(Config config) {
-    String state = prefix(config, STATE_PREFIX).orElse("");
+    var data = DATA_PREFIXES.stream().map(path -> prefix(config, path).orElse("")).toList();
     var reserved = new ArrayList<ByteString>();
     for (String path : COORDINATION_PREFIXES) {
       var prefix = prefix(config, path);
-      if (prefix.filter(state::startsWith).isPresent()) {
+      if (prefix.isPresent() && data.stream().anyMatch(own -> own.startsWith(prefix.get()))) {
         LoggerFactory.getLogger(ClusterSettings.class)
             .warn(
                 "{} is \"{}\", which the application's data have too, so a full store has no room"

@@ -86,6 +86,11 @@ final class AvailabilityTest {
   }
 
   @Test
+  void aRestoreFromTheArchiveHasTheEventsUpToItsMoment() throws IOException {
+    assertEnds("restore", Setup.SAMPO, 0);
+  }
+
+  @Test
   @Tag("long")
   void withLeasesAnOutageEndsOnlyTheOldestNode() throws IOException {
     assertEnds("outage", Setup.LEASES, 1);

@@ -1,8 +1,10 @@
 package process.availability;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -12,7 +14,8 @@ import org.awaitility.Awaitility;
 import process.availability.app.Node;
 
 /// Asks each counter and the singleton in turn, through every node that says it is up, whether or
-/// not earlier requests have ended. Thread-safe.
+/// not earlier requests have ended. Each round also appends to a ledger, which does not count for
+/// the time without service. Thread-safe.
 final class Callers {
 
   private static final Duration INTERVAL = Duration.ofMillis(200);
@@ -26,15 +29,18 @@ final class Callers {
   private record Route(Host host, String counter) {}
 
   final Counts counts = new Counts();
+  final Ledgers ledgers = new Ledgers();
   private final Hosts hosts;
+  private final boolean hasJournal;
   private final AtomicLong rounds = new AtomicLong();
   private final DoubleAdder failedRounds = new DoubleAdder();
 
   /// The latest round that each route has served.
   private final Map<Route, Long> served = new ConcurrentHashMap<>();
 
-  Callers(Hosts hosts) {
+  Callers(Hosts hosts, boolean hasJournal) {
     this.hosts = hosts;
+    this.hasJournal = hasJournal;
   }
 
   void start() {
@@ -54,6 +60,35 @@ final class Callers {
           new Route(host, COUNTERS.get((int) ((round + 2L * host.index) % COUNTERS.size())));
       Thread.ofVirtual().start(() -> ask(route, round, 1.0 / up.size()));
     }
+    if (hasJournal && !up.isEmpty()) {
+      var host = up.get((int) (round / Ledgers.IDS.size() % up.size()));
+      var id = Ledgers.IDS.get((int) (round % Ledgers.IDS.size()));
+      Thread.ofVirtual().start(() -> append(host, id));
+    }
+  }
+
+  /// @return the number of the ledger's events, if it has replied
+  private Optional<Integer> append(Host host, String id) {
+    var event = ledgers.begin(id, Instant.now());
+    var reply = host.send("/append/%s/%s".formatted(id, event), PATIENCE);
+    reply.ifPresent(state -> ledgers.acknowledged(id, event, state, Instant.now()));
+    return reply.map(state -> state.split(" ").length);
+  }
+
+  /// Checks the journal of each ledger between two appends.
+  ///
+  /// @return whether all have responded
+  boolean checkLedgers() {
+    var host = hosts.running().getFirst();
+    for (String id : hasJournal ? Ledgers.IDS : List.<String>of()) {
+      var before = append(host, id);
+      var stream = before.flatMap(_ -> host.send("/events/" + id, PATIENCE));
+      if (stream.flatMap(_ -> append(host, id)).isEmpty()) {
+        return false;
+      }
+      ledgers.stored(id, stream.get().lines().toList(), before.get());
+    }
+    return true;
   }
 
   private void ask(Route route, long round, double share) {

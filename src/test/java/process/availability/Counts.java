@@ -37,6 +37,12 @@ final class Counts {
     }
   }
 
+  /// After a restore, counts are given again.
+  synchronized void forget() {
+    highest.clear();
+    seen.clear();
+  }
+
   synchronized List<String> violations() {
     return List.copyOf(violations);
   }

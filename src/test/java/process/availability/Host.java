@@ -29,8 +29,8 @@ final class Host {
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
   final int index;
+  final Path directory;
   private final Namespaces network;
-  private final Path directory;
   private final Build build;
   private final Series series;
 
@@ -64,7 +64,7 @@ final class Host {
             .mapToObj(other -> "\"pekko://shop@%s:17355\"".formatted(network.host(other)))
             .collect(joining(", "));
     return setup.settings(IntStream.range(0, Setup.MEMBERS).mapToObj(network::host).toList())
-        + series.timers()
+        + series.settings()
         + Build.COMMON_SETTINGS
         + "pekko.remote.artery.canonical.hostname = \"%s\"\n".formatted(address())
         + "pekko.cluster.seed-nodes = [%s]\n".formatted(seeds);

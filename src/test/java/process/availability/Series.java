@@ -24,6 +24,7 @@ record Series(String name, List<Step> steps, boolean hasDefaultTimers) {
                   new Step.Partition(List.of(0)));
           case "outage" -> List.of(new Step.Outage(List.of()), new Step.Scale());
           case "outages" -> Collections.nCopies(STEPS, new Step.Outage(List.of()));
+          case "restore" -> List.of(new Step.Crash(1, true), new Step.Restore());
           case "adoption" -> List.of(new Step.Change(Setup.ADOPTED));
           case "upgrade" -> List.of(new Step.Change(Setup.SAMPO), new Step.CrashOfTheOldest());
           default -> stepsOf(Integer.parseInt(name.replace("-defaults", "")));
@@ -68,7 +69,12 @@ record Series(String name, List<Step> steps, boolean hasDefaultTimers) {
   }
 
   /// The lines of the configuration.
-  String timers() {
+  String settings() {
+    String archive = "sampo.cluster.flags = [--backup-continuous, \"--backup-dir=backups\"]\n";
+    return timers() + (steps.contains(new Step.Restore()) ? archive : "");
+  }
+
+  private String timers() {
     return hasDefaultTimers
         ? ""
         : """

@@ -51,6 +51,8 @@ enum Setup {
               pekko.cluster.downing-provider-class =
                 org.apache.pekko.cluster.sbr.SplitBrainResolverProvider
               pekko.persistence.state.plugin = pekko.persistence.state.sampo
+              pekko.persistence.journal.plugin = pekko.persistence.journal.sampo
+              pekko.persistence.snapshot-store.plugin = pekko.persistence.snapshot-store.sampo
               """;
       case SAMPO, RELEASED -> included;
       case LEASES ->

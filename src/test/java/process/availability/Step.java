@@ -32,6 +32,9 @@ sealed interface Step {
 
   record RollingRestart() implements Step {}
 
+  /// All nodes crash and lose their data, which are restored to an earlier moment of the archive.
+  record Restore() implements Step {}
+
   /// A rolling restart into another setup.
   record Change(Setup setup) implements Step {}
 }

@@ -1,24 +1,31 @@
 package process.availability;
 
 import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
+import process.fixture.Folders;
+import process.fixture.Processes;
 import process.fixture.Program;
+import sampo.cli.Main;
 import torture.Namespaces;
 import torture.Sandbox;
 
 /// One setup through one series, under calls. Runs in a [Sandbox], whose end is the end of all
 /// nodes. After each step there must be one cluster, in which each remembered entity runs, and each
-/// counter responds through each node.
+/// counter responds through each node. Each ledger must respond, and have its events.
 public final class Trial {
 
   /// @param ends the nodes that ended by themselves, as after they were downed
@@ -58,7 +65,7 @@ public final class Trial {
             .mapToObj(i -> new Host(i, network, directory, build, series, setup))
             .toList();
     this.hosts = new Hosts(all, this::log);
-    this.callers = new Callers(hosts);
+    this.callers = new Callers(hosts, setup != Setup.RELEASED);
   }
 
   /// @param arguments an empty directory, that of the [Build], a [Series] and a [Setup]
@@ -82,6 +89,7 @@ public final class Trial {
       violations.add(failure.toString().replace('\n', ' '));
     }
     violations.addAll(trial.callers.counts.violations());
+    violations.addAll(trial.callers.ledgers.violations());
     new Result(trial.hosts.ends(), trial.callers.secondsWithoutService() - atFirst, violations)
         .write(directory);
     Runtime.getRuntime().halt(0);
@@ -152,6 +160,7 @@ public final class Trial {
         network.heal();
       }
       case Step.Scale() -> scale(hosts.all.getLast());
+      case Step.Restore() -> restore();
       case Step.RollingRestart() -> restartInTurn(true);
       case Step.Change(var setup) -> {
         hosts.all.forEach(host -> host.change(setup));
@@ -167,6 +176,35 @@ public final class Trial {
     await("the kill", () -> crashed.stream().noneMatch(Host::isAlive));
     callers.callFor(duration);
     crashed.forEach(Host::start);
+  }
+
+  /// The archive lags by at most 10 s.
+  private void restore() {
+    callers.callFor(Duration.ofSeconds(5));
+    var moment = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+    callers.callFor(Duration.ofSeconds(15));
+    var crashed = hosts.running();
+    crashed.forEach(host -> host.end("KILL"));
+    await("the kill", () -> crashed.stream().noneMatch(Host::isAlive));
+    callers.callFor(Duration.ofSeconds(3));
+    callers.counts.forget();
+    callers.ledgers.restoredTo(moment);
+    hosts.all.subList(0, Setup.MEMBERS).forEach(host -> Folders.delete(dataOf(host)));
+    var first = hosts.all.getFirst();
+    var peer = "http://%s:2380".formatted(first.address());
+    var words = new ArrayList<>(Program.SAMPO.application(Main.class));
+    words.addAll(
+        List.of("snapshot", "restore", "" + first.directory.resolve("backups"), "--to=" + moment));
+    words.addAll(List.of("--name=m1", "--data-dir=" + dataOf(first)));
+    words.addAll(List.of("--initial-cluster=m1=" + peer, "--initial-advertise-peer-urls=" + peer));
+    var restored = Processes.run(Map.of(), "", words);
+    assertThat(restored.exitCode()).as("%s", restored).isZero();
+    log(restored.out().strip());
+    crashed.forEach(Host::start);
+  }
+
+  private static Path dataOf(Host host) {
+    return host.directory.resolve("data");
   }
 
   private void partition(List<Integer> side) {
@@ -218,6 +256,7 @@ public final class Trial {
     } catch (AssertionError failed) {
       throw new AssertionError(failed.getMessage() + callers.unservedSince(since), failed);
     }
+    await("the ledgers", callers::checkLedgers);
     log(
         "all serve; so far %d ends, %.1f s without service"
             .formatted(hosts.ends(), callers.secondsWithoutService()));

@@ -2,6 +2,7 @@ package sampo.client;
 
 import com.google.protobuf.ByteString;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import sampo.api.ask.AskProtocol;
 import sampo.etcd.EtcdError;
 
@@ -13,8 +14,18 @@ public final class HeldRequest {
 
   /// Holds the next request of a kind. The member serves all others.
   public HeldRequest(TinyMember member, AskProtocol.Kind kind) {
+    this(member, kind, _ -> true);
+  }
+
+  /// @param matches chooses by the encoded message of etcd's API
+  public HeldRequest(TinyMember member, AskProtocol.Kind kind, Predicate<ByteString> matches) {
     this.member = member;
-    member.guard = next -> next.kind() != kind || !ask.complete(next);
+    member.guard =
+        next -> next.kind() != kind || !matches.test(next.request()) || !ask.complete(next);
+  }
+
+  public void serve() {
+    member.serve(ask.join());
   }
 
   public void awaitArrival() {

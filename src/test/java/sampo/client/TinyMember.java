@@ -1,5 +1,6 @@
 package sampo.client;
 
+import com.google.protobuf.ByteString;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.util.List;
@@ -7,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -117,14 +119,20 @@ public final class TinyMember implements AutoCloseable {
   ///
   /// @return counts them
   public AtomicInteger reject(AskProtocol.Kind kind, EtcdError error) {
+    return reject((own, _) -> own == kind, error);
+  }
+
+  /// The same for the requests that match by their kind and their encoded message.
+  public AtomicInteger reject(BiPredicate<AskProtocol.Kind, ByteString> matches, EtcdError error) {
     var rejected = new AtomicInteger();
     guard =
         ask -> {
-          if (ask.kind() == kind) {
+          boolean isRejected = matches.test(ask.kind(), ask.request());
+          if (isRejected) {
             ask.replyTo().tell(new AskProtocol.Refused(error));
             rejected.incrementAndGet();
           }
-          return ask.kind() != kind;
+          return !isRejected;
         };
     return rejected;
   }

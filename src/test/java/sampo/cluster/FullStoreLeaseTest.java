@@ -23,9 +23,10 @@ import org.junit.jupiter.api.io.TempDir;
 import process.fixture.Ports;
 import sampo.client.Application;
 import sampo.fixture.LongTimeouts;
+import sampo.pekko.journal.JournalApplication;
 import sampo.pekko.state.SampoStateStore;
 
-/// An application with `sampo-cluster.conf` whose durable states fill its store, in real time.
+/// An application with `sampo-cluster.conf` whose data fill its store, in real time.
 @Tag("slow")
 @ExtendWith(LongTimeouts.class)
 @Timeout(180)
@@ -113,5 +114,36 @@ final class FullStoreLeaseTest {
       done(states.deleteObject("Cart|" + i, 3));
     }
     done(states.upsertObject("Cart|new", 1, LARGE, ""));
+  }
+
+  @Test
+  void recoveriesDeletionsAndLeasesGoOnWhenEventsFillTheStore() {
+    start();
+    var journal = new JournalApplication(node.classicSystem());
+    done(journal.save("Cart|1", 1, "snapshot"));
+    long highest = 0;
+    while (done(journal.append("Cart|1", highest + 1, LARGE).handle((_, e) -> e == null))) {
+      highest++;
+    }
+    long next = highest + 1;
+
+    for (int i = 0; i < 20; i++) {
+      assertThatThrownBy(() -> done(journal.append("Cart|1", next, LARGE)))
+          .hasMessageContainingAll("the store is full", FULL);
+      assertThatThrownBy(() -> done(journal.save("Cart|1", 1, new byte[500_000])))
+          .hasMessageContainingAll("the store is full", FULL);
+    }
+    var lease = LeaseProvider.get(node).getLease("a", "pekko.coordination.lease.sampo", "one");
+    assertThat(done(lease.acquire())).isTrue();
+    assertThat(journal.load("Cart|1")).contains("snapshot");
+    assertThat(journal.recover("Cart|1").events()).hasSize((int) highest);
+
+    done(journal.delete("Cart|1", Long.MAX_VALUE));
+    await().ignoreExceptions().until(() -> done(journal.append("Cart|1", next, LARGE)).isEmpty());
+    // Ten times the quota, in a store that holds only the last events.
+    for (long number = next + 1; number < next + 400; number++) {
+      done(journal.append("Cart|1", number, LARGE));
+      done(journal.delete("Cart|1", number - 5));
+    }
   }
 }

@@ -30,7 +30,7 @@ final class GuideTextTest {
           "docs/guides/pekko.md",
           "docs/guides/actors.md",
           "docs/guides/pekko-cluster.md",
-          "docs/guides/durable-state.md",
+          "docs/guides/persistence.md",
           "docs/reference/java-client.md");
   private static final Path SOURCES = Path.of("src/test/java/sampo/junit");
 
@@ -69,7 +69,7 @@ final class GuideTextTest {
         List.of("main/java/sample/Catalog.java", "test/java/sample/ShopTestBase.java")) {
       sources.append(tokens(Files.readString(Path.of("samples/spring/src", name))));
     }
-    assertThat(examples("java")).hasSize(28);
+    assertThat(examples("java")).hasSize(29);
     for (String example : examples("java")) {
       for (String part : example.split("\n\n(?=\\S)", -1)) {
         assertThat(sources).contains(tokens(ADDRESS.matcher(part).replaceAll("endpoint")));

@@ -18,7 +18,12 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.persistence.typed.PersistenceId;
+import org.apache.pekko.persistence.typed.javadsl.CommandHandler;
+import org.apache.pekko.persistence.typed.javadsl.EventHandler;
+import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehavior;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -70,6 +75,30 @@ final class ReadmeTest {
     });
   }
 
+  static final class Account extends EventSourcedBehavior<Account.Deposit, Long, Long> {
+    record Deposit(long amount, ActorRef<Long> replyTo) {}
+
+    Account(String id) {
+      super(PersistenceId.of("Account", id));
+    }
+
+    @Override
+    public Long emptyState() {
+      return 0L;
+    }
+
+    @Override
+    public EventHandler<Long, Long> eventHandler() {
+      return Long::sum;
+    }
+
+    @Override
+    public CommandHandler<Deposit, Long, Long> commandHandler() {
+      return (balance, deposit) ->
+          Effect().persist(deposit.amount).thenReply(deposit.replyTo, sum -> sum);
+    }
+  }
+
   private void putWithJetcd() {
     try (var etcd = Client.builder().endpoints(endpoint).build()) {
       var key = ByteSequence.from("greeting", UTF_8);
@@ -91,6 +120,16 @@ final class ReadmeTest {
 
     assertThat(greeting(application)).isEqualTo("hello");
     assertThat(greeting(node)).isEqualTo("hello");
+    assertThat(depositInNewAccount(node, 30)).isEqualTo(30);
+    assertThat(depositInNewAccount(node, 12)).isEqualTo(42);
+  }
+
+  private static long depositInNewAccount(ActorSystem<?> node, long amount) {
+    var account = node.systemActorOf(new Account("a"), "account-" + amount, Props.empty());
+    return AskPattern.<Account.Deposit, Long>ask(
+            account, to -> new Account.Deposit(amount, to), Duration.ofMinutes(1), node.scheduler())
+        .toCompletableFuture()
+        .join();
   }
 
   private Config withOneLocalMember(String example) throws IOException {

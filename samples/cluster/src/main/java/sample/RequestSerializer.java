@@ -9,7 +9,7 @@ import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 
-/// Serializes the two requests between the nodes. With more messages, use Jackson.
+/// Serializes the requests between the nodes. With more messages, use Jackson.
 public final class RequestSerializer extends SerializerWithStringManifest {
 
   private final ActorRefResolver resolver;
@@ -30,21 +30,28 @@ public final class RequestSerializer extends SerializerWithStringManifest {
 
   @Override
   public byte[] toBinary(Object request) {
-    ActorRef<?> replyTo =
+    var text =
         switch (request) {
-          case Counter.Increment increment -> increment.replyTo();
-          case Reporter.Locate locate -> locate.replyTo();
+          case Account.Deposit deposit -> path(deposit.replyTo()) + " " + deposit.amount();
+          case Counter.Increment increment -> path(increment.replyTo());
+          case Reporter.Locate locate -> path(locate.replyTo());
           default -> throw new IllegalArgumentException("not a request: " + request);
         };
-    return resolver.toSerializationFormat(replyTo).getBytes(UTF_8);
+    return text.getBytes(UTF_8);
+  }
+
+  private String path(ActorRef<?> replyTo) {
+    return resolver.toSerializationFormat(replyTo);
   }
 
   @Override
   public Object fromBinary(byte[] bytes, String manifest) throws NotSerializableException {
-    var replyTo = new String(bytes, UTF_8);
+    var words = new String(bytes, UTF_8).split(" ");
     return switch (manifest) {
-      case "Increment" -> new Counter.Increment(resolver.resolveActorRef(replyTo));
-      case "Locate" -> new Reporter.Locate(resolver.resolveActorRef(replyTo));
+      case "Deposit" ->
+          new Account.Deposit(Long.parseLong(words[1]), resolver.resolveActorRef(words[0]));
+      case "Increment" -> new Counter.Increment(resolver.resolveActorRef(words[0]));
+      case "Locate" -> new Reporter.Locate(resolver.resolveActorRef(words[0]));
       default -> throw new NotSerializableException(manifest);
     };
   }

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
+import java.util.regex.Pattern;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -30,18 +31,22 @@ import sampo.pekko.ask.SampoStore;
 /// A node of a Pekko cluster that needs no other service. Three nodes each run a member of Sampo,
 /// and further ones are only clients: `application.conf` or `kubernetes.conf` says which.
 ///
+/// - `POST /accounts/ID/AMOUNT` deposits into a sharded, event-sourced account.
 /// - `POST /counters/ID` increments a sharded, durable counter.
 /// - `GET /reporter` asks the singleton where it runs.
 /// - `GET /ready` succeeds when the next node can be restarted.
 public final class Shop {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(15);
+  private static final Pattern DEPOSIT = Pattern.compile("/accounts/([^/|]+)/(\\d{1,9})");
 
   private final ActorSystem<?> node;
   private final ActorRef<Reporter.Message> reporter;
 
   Shop(ActorSystem<?> node) {
     this.node = node;
+    var accounts = Entity.of(Account.TYPE, one -> new Account(one.getEntityId()));
+    ClusterSharding.get(node).init(accounts.withStopMessage(new Account.Stop()));
     var counters = Entity.of(Counter.TYPE, one -> new Counter(one.getEntityId()));
     ClusterSharding.get(node).init(counters.withStopMessage(new Counter.Stop()));
     var singleton = SingletonActor.of(Reporter.create(SampoStore.get(node).ref()), "reporter");
@@ -55,6 +60,12 @@ public final class Shop {
         .member()
         .ifPresent(own -> own.whenStopped().whenComplete((_, _) -> node.terminate()));
     new Shop(node).serve();
+  }
+
+  CompletionStage<Long> deposit(String id, long amount) {
+    return ClusterSharding.get(node)
+        .entityRefFor(Account.TYPE, id)
+        .ask(replyTo -> new Account.Deposit(amount, replyTo), TIMEOUT);
   }
 
   CompletionStage<Long> increment(String id) {
@@ -73,6 +84,7 @@ public final class Shop {
     var store = new SampoHealthCheck(node.classicSystem());
     var http = HttpServer.create(new InetSocketAddress(host, port), 0);
     http.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
+    http.createContext("/accounts/", call -> respond(call, deposit(call)));
     http.createContext("/counters/", call -> respond(call, increment(idOf(call))));
     http.createContext("/reporter", call -> respond(call, locateReporter()));
     http.createContext("/ready", call -> respond(call, store.get().thenApply(this::requireReady)));
@@ -83,6 +95,13 @@ public final class Shop {
             CoordinatedShutdown.PhaseServiceRequestsDone(),
             "stop-http",
             () -> CompletableFuture.runAsync(() -> http.stop(4)).thenApply(_ -> Done.done()));
+  }
+
+  private CompletionStage<Long> deposit(HttpExchange call) {
+    var path = DEPOSIT.matcher(call.getRequestURI().getPath());
+    return path.matches()
+        ? deposit(path.group(1), Long.parseLong(path.group(2)))
+        : CompletableFuture.failedFuture(new IllegalArgumentException("use /accounts/ID/AMOUNT"));
   }
 
   private static String idOf(HttpExchange call) {

@@ -41,10 +41,12 @@ class ShopTest {
   }
 
   @Test
-  void aCounterOutlastsItsNode(TestCluster sampo) {
+  void entitiesOutlastTheirNode(TestCluster sampo) {
+    assertEquals(30, shop.deposit("a", 30).toCompletableFuture().join());
     assertEquals(1, shop.increment("a").toCompletableFuture().join());
     stop();
     start(sampo);
+    assertEquals(42, shop.deposit("a", 12).toCompletableFuture().join());
     assertEquals(2, shop.increment("a").toCompletableFuture().join());
   }
 

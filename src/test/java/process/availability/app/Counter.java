@@ -15,7 +15,7 @@ final class Counter extends DurableStateBehavior<Counter.Command, Long> {
 
   record Increment(ActorRef<Long> replyTo) implements Command {}
 
-  /// The stop message that docs/guides/durable-state.md advises.
+  /// The stop message that docs/guides/persistence.md advises.
   record Stop() implements Command {}
 
   Counter(String id) {

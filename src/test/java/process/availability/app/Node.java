@@ -30,12 +30,15 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.apache.pekko.cluster.typed.ClusterSingleton;
 import org.apache.pekko.cluster.typed.SingletonActor;
+import org.apache.pekko.persistence.query.PersistenceQuery;
+import org.apache.pekko.persistence.query.javadsl.CurrentEventsByPersistenceIdQuery;
 import sampo.cluster.SampoCluster;
 
-/// A node with sharded counters, a singleton behind its proxy, and remembered entities. Only its
-/// configuration says whether it carries a member.
+/// A node with sharded counters and ledgers, a singleton behind its proxy, and remembered entities.
+/// Only its configuration says whether it carries a member.
 ///
 /// - `/increment/ID` asks an entity, or the singleton for the id `singleton`.
+/// - `/append/ID/EVENT` asks a ledger, and `/events/ID` reads its journal.
 /// - `/remember/ID` starts an entity that gets no further message.
 /// - `/form` begins a new Pekko cluster.
 /// - `/view` has the lines of `process.availability.View`.
@@ -46,6 +49,8 @@ public final class Node {
 
   private static final EntityTypeKey<Counter.Command> COUNTER =
       EntityTypeKey.create(Counter.Command.class, "Counter");
+  private static final EntityTypeKey<Ledger.Command> LEDGER =
+      EntityTypeKey.create(Ledger.Command.class, "Ledger");
   private static final EntityTypeKey<String> REMEMBERED =
       EntityTypeKey.create(String.class, "Remembered");
 
@@ -60,6 +65,8 @@ public final class Node {
     var stop = new Counter.Stop();
     sharding.init(
         Entity.of(COUNTER, entity -> new Counter(entity.getEntityId())).withStopMessage(stop));
+    var ledgers = Entity.of(LEDGER, entity -> new Ledger(entity.getEntityId()));
+    sharding.init(ledgers.withStopMessage(new Ledger.Stop()));
     sharding.init(Entity.of(REMEMBERED, entity -> remembered(entity.getEntityId())));
     var one = SingletonActor.of(new Counter(SINGLETON), SINGLETON).withStopMessage(stop);
     singleton = ClusterSingleton.get(system).init(one);
@@ -79,7 +86,7 @@ public final class Node {
     http.createContext("/", node::respond);
     http.start();
     if (rehearsal.length > 0) {
-      node.handle("form", "");
+      node.handle("form", "", "");
       node.member.toCompletableFuture().join();
       node.increment("0", Duration.ofMinutes(2)).toCompletableFuture().join();
       node.increment(SINGLETON, Duration.ofMinutes(2)).toCompletableFuture().join();
@@ -110,8 +117,26 @@ public final class Node {
         system.scheduler());
   }
 
-  private Object handle(String command, String id) {
+  private CompletionStage<String> events(String id) {
+    return PersistenceQuery.get(system)
+        .getReadJournalFor(
+            CurrentEventsByPersistenceIdQuery.class, "pekko.persistence.query.journal.sampo")
+        .currentEventsByPersistenceId(id, 0, Long.MAX_VALUE)
+        .runFold("", (lines, one) -> lines + one.sequenceNr() + " " + one.event() + "\n", system);
+  }
+
+  private Object handle(String command, String id, String event) {
     switch (command) {
+      case "append" -> {
+        return sharding
+            .entityRefFor(LEDGER, id)
+            .<String>ask(replyTo -> new Ledger.Append(event, replyTo), Duration.ofSeconds(5))
+            .toCompletableFuture()
+            .join();
+      }
+      case "events" -> {
+        return events(id).toCompletableFuture().join();
+      }
       case "increment" -> {
         return increment(id, Duration.ofSeconds(5)).toCompletableFuture().join();
       }
@@ -143,11 +168,11 @@ public final class Node {
   }
 
   private void respond(HttpExchange call) throws IOException {
-    var words = (call.getRequestURI().getPath() + "/").split("/", -1);
+    var words = (call.getRequestURI().getPath() + "//").split("/", -1);
     int status = 200;
     Object body;
     try {
-      body = handle(words[1], words[2]);
+      body = handle(words[1], words[2], words[3]);
     } catch (CompletionException failed) {
       status = 503;
       body = failed.getCause();

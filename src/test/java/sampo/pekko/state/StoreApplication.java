@@ -25,7 +25,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import sampo.client.SampoClient;
 import sampo.pekko.ClientSystem;
 
-/// An actor system with the setup of `docs/guides/durable-state.md`.
+/// An actor system with the setup of `docs/guides/persistence.md`.
 final class StoreApplication implements AutoCloseable {
 
   /// The timeouts are long, so that a machine that stalls fails no test.
@@ -69,7 +69,7 @@ final class StoreApplication implements AutoCloseable {
   /// The first block of a language in the documentation.
   static String documented(String language) {
     try {
-      var page = Files.readString(Path.of("docs", "guides", "durable-state.md"));
+      var page = Files.readString(Path.of("docs", "guides", "persistence.md"));
       int first = page.indexOf('\n', page.indexOf("```" + language)) + 1;
       return page.substring(first, page.indexOf("\n```", first));
     } catch (IOException missing) {

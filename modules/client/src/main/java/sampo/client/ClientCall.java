@@ -141,7 +141,7 @@ final class ClientCall<R> {
 
   /// The registration has the timeout of the client, and this request may have a longer one.
   private void notRegistered(ClientWriter writer, Throwable failure) {
-    if (Retries.isRetryable(failure)
+    if (ClientException.isRetryable(failure)
         && !isHopeless()
         && !deadline.isNear()
         && !outcome.result().isDone()) {

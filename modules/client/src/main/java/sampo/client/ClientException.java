@@ -2,6 +2,9 @@ package sampo.client;
 
 import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
+import sampo.etcd.EtcdError;
+import sampo.etcd.EtcdException;
+import sampo.net.RetryPolicy;
 
 /// A request of [SampoClient] that has failed without an answer of the cluster. A request that the
 /// cluster has refused fails with an [sampo.etcd.EtcdException] instead.
@@ -10,6 +13,21 @@ public abstract sealed class ClientException extends RuntimeException {
 
   private ClientException(String message, @Nullable Throwable cause) {
     super(message, cause);
+  }
+
+  /// Whether a request that has failed so may succeed at another time, as after an election. A
+  /// write may have taken effect already, so retry only one that can run twice.
+  ///
+  /// @param failure of a request of [SampoClient], without a `CompletionException` around it
+  public static boolean isRetryable(Throwable failure) {
+    if (failure instanceof EtcdException rejected) {
+      return rejected.error() == EtcdError.RESPONSE_LOST
+          || RetryPolicy.CLIENT_RECIPE.isRetryable(rejected.code(), rejected.error());
+    }
+    return failure instanceof NoMemberReachable
+        || failure instanceof TimedOut
+        || failure instanceof OutcomeUnknown
+        || failure instanceof TooManyInFlight;
   }
 
   /// No member was reachable within the timeout. The message says why, for each address.

@@ -93,7 +93,7 @@ record InnerClient(
   /// Whether a member has rejected a request for good.
   static boolean isRejection(Throwable failure) {
     return Failures.cause(failure) instanceof EtcdException rejected
-        && !Retries.isRetryable(rejected);
+        && !ClientException.isRetryable(rejected);
   }
 
   CompletionStage<LeaseTimeToLiveResponse> timeToLive(long lease, boolean keys) {

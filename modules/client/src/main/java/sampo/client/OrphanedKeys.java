@@ -74,7 +74,7 @@ final class OrphanedKeys {
         .timeToLive(lease.lease(), true)
         .<Collection<ByteString>>thenApply(found -> found.getKeysList())
         .exceptionallyCompose(failure ->
-            Retries.isRetryable(Failures.cause(failure))
+            ClientException.isRetryable(Failures.cause(failure))
                 ? CompletableFuture.failedStage(failure)
                 : CompletableFuture.completedStage(suspected.keySet()));
   }

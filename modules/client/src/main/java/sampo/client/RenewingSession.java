@@ -246,7 +246,7 @@ public final class RenewingSession extends Recipes implements AutoCloseable {
 
   /// A grant that has waited for the end of an outage fails with [ClientException.SessionEnded].
   private static boolean mayPass(Throwable failure) {
-    return failure instanceof ClientException.SessionEnded || Retries.isRetryable(failure);
+    return failure instanceof ClientException.SessionEnded || ClientException.isRetryable(failure);
   }
 
   private void endBackoff() {

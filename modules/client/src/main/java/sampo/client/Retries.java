@@ -6,7 +6,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import sampo.etcd.EtcdError;
 import sampo.etcd.EtcdException;
-import sampo.net.RetryPolicy;
 import sampo.util.threads.Failures;
 
 /// Repeats requests whose failure may pass.
@@ -29,7 +28,7 @@ final class Retries {
           if (failure == null) {
             return CompletableFuture.completedStage(answer);
           }
-          return isRetryable(Failures.cause(failure)) && goesOn.getAsBoolean()
+          return ClientException.isRetryable(Failures.cause(failure)) && goesOn.getAsBoolean()
               ? pause.get().thenCompose(passed -> of(request, pause, goesOn))
               : CompletableFuture.<R>failedStage(Failures.cause(failure));
         })
@@ -40,17 +39,5 @@ final class Retries {
   static boolean mayBeApplied(Throwable failure) {
     return failure instanceof ClientException.OutcomeUnknown
         || (failure instanceof EtcdException lost && lost.error() == EtcdError.RESPONSE_LOST);
-  }
-
-  /// Whether the same request may succeed at another time.
-  static boolean isRetryable(Throwable failure) {
-    if (failure instanceof EtcdException refused) {
-      return refused.error() == EtcdError.RESPONSE_LOST
-          || RetryPolicy.CLIENT_RECIPE.isRetryable(refused.code(), refused.error());
-    }
-    return failure instanceof ClientException.NoMemberReachable
-        || failure instanceof ClientException.TimedOut
-        || failure instanceof ClientException.OutcomeUnknown
-        || failure instanceof ClientException.TooManyInFlight;
   }
 }

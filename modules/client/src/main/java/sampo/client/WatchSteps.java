@@ -319,7 +319,7 @@ final class WatchSteps implements Updates<WatchUpdate> {
       }
     }
     State next = state instanceof Changes changes ? new Doubted(changes, false) : state;
-    return failure instanceof RuntimeException known && Retries.isRetryable(known)
+    return failure instanceof RuntimeException known && ClientException.isRetryable(known)
         ? CompletableFuture.completedStage(
             new Step(new Paused(next), new WatchUpdate.Interrupted(known)))
         : CompletableFuture.failedStage(failure);

@@ -22,7 +22,6 @@ import sampo.client.SampoClient;
 import sampo.client.Session;
 import sampo.client.Transaction;
 import sampo.client.WatchUpdate;
-import sampo.etcd.EtcdError;
 import sampo.etcd.EtcdException;
 import sampo.etcd.etcdserverpb.Compare;
 import sampo.etcd.etcdserverpb.PutRequest;
@@ -30,7 +29,6 @@ import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.etcd.etcdserverpb.TxnResponse;
 import sampo.etcd.etcdserverpb.WatchCreateRequest;
-import sampo.net.RetryPolicy;
 import sampo.remoting.SchedulerTime;
 import sampo.util.threads.Failures;
 
@@ -273,9 +271,8 @@ final class OwnedKeys {
   /// Whether a request has failed for want of a member that serves.
   private static boolean isTransient(Throwable failure) {
     var cause = Failures.cause(failure);
-    return cause instanceof EtcdException rejected
-        ? rejected.error() == EtcdError.RESPONSE_LOST
-            || RetryPolicy.CLIENT_RECIPE.isRetryable(rejected.code(), rejected.error())
+    return cause instanceof EtcdException
+        ? ClientException.isRetryable(cause)
         : !(cause instanceof ClientException.Closed);
   }
 

@@ -4,7 +4,7 @@
 /// - [ServiceRegistration], [RegisteredServices], [SampoDiscovery]: services that find each other.
 /// - [SampoJoinDecider]: nodes that form one cluster, for Pekko Cluster Bootstrap.
 /// - [SampoHealthCheck]: a readiness check, for Pekko Management.
-/// - `sampo.pekko.state`: a durable state store, for Pekko Persistence.
+/// - `sampo.pekko.journal`, `sampo.pekko.state`: the plugins of Pekko Persistence.
 /// - `sampo.pekko.ask`: a typed protocol for actors.
 /// - [ClientSystem]: the client that these parts share.
 /// - `LeaseSessions`, `OwnedKeys`, `KeyOwners`: the session and the watch that leases share.

@@ -11,6 +11,7 @@ import org.apache.pekko.persistence.query.javadsl.DurableStateStoreQuery;
 import org.apache.pekko.persistence.state.javadsl.DurableStateUpdateStore;
 import org.apache.pekko.persistence.state.javadsl.GetObjectResult;
 import org.apache.pekko.stream.javadsl.Source;
+import sampo.pekko.plugin.CallOrder;
 
 /// The Java API of the durable state store. Thread-safe. The calls for one persistence id take
 /// effect in the order in which they were made.

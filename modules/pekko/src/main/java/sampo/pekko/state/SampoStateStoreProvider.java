@@ -1,16 +1,15 @@
 package sampo.pekko.state;
 
-import com.google.protobuf.ByteString;
 import com.typesafe.config.Config;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.persistence.state.DurableStateStoreProvider;
 import org.apache.pekko.persistence.state.scaladsl.DurableStateStore;
-import org.apache.pekko.serialization.SerializationExtension;
 import sampo.config.InvalidSettings;
 import sampo.pekko.ClientSystem;
-import sampo.remoting.SchedulerTime;
+import sampo.pekko.plugin.CallOrder;
+import sampo.pekko.plugin.Plugin;
 
 /// The durable state store as a plugin of Pekko Persistence, on the client of [ClientSystem].
 ///
@@ -31,18 +30,12 @@ public final class SampoStateStoreProvider implements DurableStateStoreProvider 
   /// @param settings those at `path`, which is the id of the plugin
   /// @throws InvalidSettings if the prefix is empty
   public SampoStateStoreProvider(ExtendedActorSystem system, Config settings, String path) {
-    var prefix = ByteString.copyFromUtf8(settings.getString("prefix"));
-    if (prefix.isEmpty()) {
-      throw new InvalidSettings(
-          path + ".prefix is empty: set one that no other key has, such as \"pekko/state/\"");
-    }
-    var client = ClientSystem.get(system).client();
-    var codec = new StateCodec(prefix, SerializationExtension.get(system));
-    var requests =
-        new RetriedRequests(
-            SchedulerTime.of(system), system.dispatcher(), settings.getDuration("retry-for"));
-    var states = new States(client, requests, codec, SampoStateStoreProvider::rejectedDeletion);
-    var queries = new StateQueries(client, requests, codec);
+    var plugin = Plugin.of(system, settings, path);
+    var codec = new StateCodec(plugin.prefix(), plugin.serialization());
+    var states =
+        new States(
+            plugin.client(), plugin.requests(), codec, SampoStateStoreProvider::rejectedDeletion);
+    var queries = new StateQueries(plugin, codec);
     var order = new CallOrder(system.dispatcher());
     this.javaApi = new SampoStateStore(states, queries, order);
     this.scalaApi = new ScalaStateStore(states, queries, order);

@@ -15,6 +15,7 @@ import org.apache.pekko.persistence.state.scaladsl.GetObjectResult;
 import org.apache.pekko.stream.scaladsl.Source;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import sampo.pekko.plugin.CallOrder;
 import sampo.util.threads.Failures;
 import scala.Option;
 import scala.concurrent.Future;

@@ -5,10 +5,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;
-import org.apache.pekko.japi.Pair;
 import org.apache.pekko.persistence.query.DeletedDurableState;
 import org.apache.pekko.persistence.query.DurableStateChange;
 import org.apache.pekko.persistence.query.Offset;
@@ -18,13 +15,10 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sampo.client.SampoClient;
 import sampo.client.WatchUpdate;
-import sampo.etcd.KeyRange;
-import sampo.etcd.etcdserverpb.RangeRequest;
-import sampo.etcd.etcdserverpb.RangeResponse;
 import sampo.etcd.mvccpb.Event;
 import sampo.etcd.mvccpb.KeyValue;
+import sampo.pekko.plugin.Plugin;
 
 /// The queries of the store. The offset of a change is the `mod_revision` of its key.
 ///
@@ -41,26 +35,23 @@ final class StateQueries {
 
   private static final Logger LOG = LoggerFactory.getLogger(StateQueries.class);
 
-  private static final int IDS_PER_PAGE = 1000;
-
-  private final SampoClient client;
-  private final RetriedRequests requests;
+  private final Plugin plugin;
   private final StateCodec codec;
 
-  StateQueries(SampoClient client, RetriedRequests requests, StateCodec codec) {
-    this.client = client;
-    this.requests = requests;
+  StateQueries(Plugin plugin, StateCodec codec) {
+    this.plugin = plugin;
     this.codec = codec;
   }
 
   Source<DurableStateChange<Object>, NotUsed> changes(String tag, Offset offset) {
-    return changesIn(client.listAndWatch(codec.prefix()), tag, offset);
+    return changesIn(plugin.client().listAndWatch(codec.prefix()), tag, offset);
   }
 
   /// Fails while no member serves, because its caller waits for the end.
   Source<DurableStateChange<Object>, NotUsed> currentChanges(String tag, Offset offset) {
     var list =
-        client
+        plugin
+            .client()
             .listAndWatch(codec.prefix())
             .map(update -> {
               if (update instanceof WatchUpdate.Interrupted interrupted) {
@@ -104,38 +95,7 @@ final class StateQueries {
 
   /// The ids in the order of their keys, also those with a tombstone.
   Source<String, NotUsed> persistenceIds(Optional<String> afterId, long limit) {
-    if (limit < 1) {
-      throw new IllegalArgumentException("the limit must be greater than 0, but is " + limit);
-    }
-    var first = afterId.map(id -> codec.key(id).concat(KeyRange.ZERO_BYTE)).orElse(codec.prefix());
-    return Source.unfoldAsync(Optional.of(first), from -> page(from, limit))
-        .mapConcat(keys -> keys)
-        .take(limit)
-        .map(stored -> codec.persistenceId(stored.getKey()));
-  }
-
-  /// @param from empty after the last page
-  private CompletionStage<Optional<Pair<Optional<ByteString>, List<KeyValue>>>> page(
-      Optional<ByteString> from, long limit) {
-    if (from.isEmpty()) {
-      return CompletableFuture.completedFuture(Optional.empty());
-    }
-    var request =
-        RangeRequest.newBuilder()
-            .setKey(from.get())
-            .setRangeEnd(KeyRange.endOfPrefix(codec.prefix()))
-            .setKeysOnly(true)
-            .setLimit(Math.min(limit, IDS_PER_PAGE))
-            .build();
-    return requests
-        .send(() -> client.get(request))
-        .thenApply(page -> Optional.of(Pair.create(keyAfter(page), page.getKvsList())));
-  }
-
-  private static Optional<ByteString> keyAfter(RangeResponse page) {
-    return page.getMore()
-        ? Optional.of(page.getKvs(page.getKvsCount() - 1).getKey().concat(KeyRange.ZERO_BYTE))
-        : Optional.empty();
+    return plugin.keys(codec.prefix(), afterId.map(codec::key), limit).map(codec::persistenceId);
   }
 
   record Change(ByteString key, StoredState state, long offset) {}

@@ -20,7 +20,9 @@ import sampo.etcd.etcdserverpb.RangeResponse;
 import sampo.etcd.etcdserverpb.RequestOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.etcd.etcdserverpb.TxnResponse;
-import sampo.pekko.state.StoredState.Payload;
+import sampo.pekko.plugin.Payload;
+import sampo.pekko.plugin.Plugin;
+import sampo.pekko.plugin.RetriedRequests;
 import scala.Option;
 import scala.Some;
 
@@ -69,7 +71,7 @@ final class States {
   /// @return starts the write
   Supplier<CompletionStage<Done>> prepareUpsert(
       String id, long revision, @Nullable Object state, String tag) {
-    var next = next(id, revision, StateCodec.wellFormed("tag", tag), codec.serialize(state));
+    var next = next(id, revision, Plugin.wellFormed("tag", tag), codec.serialize(state));
     return () -> write(id, next);
   }
 

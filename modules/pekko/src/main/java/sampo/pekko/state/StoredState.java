@@ -8,6 +8,7 @@ import java.net.URLEncoder;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import sampo.etcd.mvccpb.KeyValue;
+import sampo.pekko.plugin.Payload;
 
 /// The value of an entity's key: one line of text, followed by the bytes of the serializer.
 ///
@@ -32,9 +33,6 @@ record StoredState(
 
   private static final String FORMAT = "1";
 
-  /// A state as Pekko's serialization represents it.
-  record Payload(int serializer, String manifest, ByteString bytes) {}
-
   /// Bytes that sort after every value of an earlier revision, and before every other value.
   static ByteString lowerBound(long revision) {
     return ByteString.copyFromUtf8(String.format(Locale.ROOT, "%s %019d", FORMAT, revision));
@@ -43,10 +41,10 @@ record StoredState(
   ByteString encode() {
     var line = " " + write + " " + timestamp + " " + URLEncoder.encode(tag, UTF_8);
     if (payload != null) {
-      line += " " + payload.serializer + " " + URLEncoder.encode(payload.manifest, UTF_8);
+      line += " " + payload.serializer() + " " + URLEncoder.encode(payload.manifest(), UTF_8);
     }
     var header = lowerBound(revision).concat(ByteString.copyFromUtf8(line + "\n"));
-    return payload == null ? header : header.concat(payload.bytes);
+    return payload == null ? header : header.concat(payload.bytes());
   }
 
   /// @throws IllegalStateException if the value has another format

@@ -1,4 +1,4 @@
-package sampo.pekko.state;
+package sampo.pekko.plugin;
 
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -11,9 +11,9 @@ import sampo.util.threads.Failures;
 
 /// Runs the calls for one persistence id one after the other.
 ///
-/// `DurableStateBehavior` does not wait for a deletion. Without this order, the entity's next write
-/// or its next recovery could overtake the deletion.
-final class CallOrder {
+/// An entity does not wait for its deletions, and may restart during a write. Without this order,
+/// its next write or its next recovery could overtake them.
+public final class CallOrder {
 
   /// The end of the last call for each id that has calls in progress. These futures never fail.
   private final Map<String, CompletableFuture<Void>> last = new ConcurrentHashMap<>();
@@ -21,14 +21,14 @@ final class CallOrder {
   private final Executor executor;
 
   /// @param executor starts the calls that have waited, so that a long queue needs no deep stack
-  CallOrder(Executor executor) {
+  public CallOrder(Executor executor) {
     this.executor = executor;
   }
 
   /// Starts a call when all earlier ones for this id have ended.
   ///
   /// @return fails with the call's own exception, without a `CompletionException` around it
-  <T> CompletionStage<T> submit(String persistenceId, Supplier<CompletionStage<T>> call) {
+  public <T> CompletionStage<T> submit(String persistenceId, Supplier<CompletionStage<T>> call) {
     var ended = new CompletableFuture<Void>();
     var earlier = last.put(persistenceId, ended);
     var started =
@@ -49,7 +49,7 @@ final class CallOrder {
   }
 
   /// The stage of a call, or a failed one if the call throws. Serializers throw checked exceptions.
-  static <T> CompletionStage<T> attempt(Callable<CompletionStage<T>> call) {
+  public static <T> CompletionStage<T> attempt(Callable<CompletionStage<T>> call) {
     try {
       return call.call();
     } catch (Exception failure) {
@@ -58,7 +58,7 @@ final class CallOrder {
   }
 
   /// Completes when all calls that have been submitted so far have ended.
-  CompletionStage<Void> whenIdle() {
+  public CompletionStage<Void> whenIdle() {
     return CompletableFuture.allOf(last.values().toArray(CompletableFuture<?>[]::new));
   }
 }

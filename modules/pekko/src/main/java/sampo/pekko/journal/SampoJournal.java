@@ -1,0 +1,75 @@
+package sampo.pekko.journal;
+
+import static scala.jdk.javaapi.FutureConverters.asScala;
+
+import com.typesafe.config.Config;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.persistence.AtomicWrite;
+import org.apache.pekko.persistence.PersistentRepr;
+import org.apache.pekko.persistence.journal.japi.AsyncWriteJournal;
+import sampo.pekko.plugin.CallOrder;
+import sampo.pekko.plugin.Plugin;
+import scala.concurrent.Future;
+
+/// The journal of event-sourced actors, as a plugin of Pekko Persistence.
+///
+/// ```hocon
+/// pekko.persistence.journal.plugin = "pekko.persistence.journal.sampo"
+/// ```
+public final class SampoJournal extends AsyncWriteJournal {
+
+  /// The id of the plugin with the default settings.
+  public static final String IDENTIFIER = "pekko.persistence.journal.sampo";
+
+  private final ActorSystem system;
+  private final Events events;
+  private final Appends appends;
+  private final CallOrder order;
+
+  /// Called by Pekko through reflection.
+  ///
+  /// @param settings those at `path`, which is the id of the plugin
+  public SampoJournal(Config settings, String path) {
+    this.system = context().system();
+    var plugin = Plugin.of(system, settings, path);
+    this.events = new Events(plugin);
+    this.appends = new Appends(plugin, events, settings.getBytes("max-write-bytes"));
+    this.order = new CallOrder(system.dispatcher());
+  }
+
+  @Override
+  public Future<Iterable<Optional<Exception>>> doAsyncWriteMessages(Iterable<AtomicWrite> writes) {
+    var batch = appends.prepare(writes);
+    return asScala(
+        order.submit(batch.id, () -> appends.write(batch).thenApply(none -> batch.rejections)));
+  }
+
+  @Override
+  public Future<Void> doAsyncDeleteMessagesTo(String id, long toSequenceNr) {
+    return asScala(order.submit(id, () -> events.delete(id, toSequenceNr)));
+  }
+
+  /// @param ofSnapshot the number of the snapshot that the entity recovers from, or 0
+  @Override
+  public Future<Long> doAsyncReadHighestSequenceNr(String id, long ofSnapshot) {
+    return asScala(
+        order.submit(
+            id,
+            () ->
+                events
+                    .highest(id)
+                    .thenApply(highest -> {
+                      appends.continuesAt(id, highest, ofSnapshot);
+                      return highest;
+                    })));
+  }
+
+  @Override
+  public Future<Void> doAsyncReplayMessages(
+      String id, long from, long to, long max, Consumer<PersistentRepr> entity) {
+    var replay = events.read(id, from, to, true).take(max).runForeach(entity::accept, system);
+    return asScala(replay.thenAccept(done -> {}));
+  }
+}
