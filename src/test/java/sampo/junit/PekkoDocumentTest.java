@@ -25,6 +25,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.persistence.query.Offset;
+import org.apache.pekko.persistence.query.PersistenceQuery;
 import org.apache.pekko.persistence.state.DurableStateStoreRegistry;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,6 +36,7 @@ import sampo.client.RunningWatch;
 import sampo.client.SampoClient;
 import sampo.client.WatchUpdate;
 import sampo.pekko.ClientSystem;
+import sampo.pekko.journal.SampoReadJournal;
 import sampo.pekko.state.SampoStateStore;
 
 /// Runs the Java examples of the guides, which [GuideTextTest] compares with this source. Only it
@@ -237,6 +239,20 @@ final class PekkoDocumentTest {
         .changes("carts", Offset.noOffset())
         .runForeach(change -> log.add(change.persistenceId()), system);
     return store;
+  }
+
+  @Test
+  void theExampleOfTheReadJournalWorks(URI member) {
+    ActorSystem<Void> system = application(member);
+    try {
+      SampoReadJournal journal =
+          PersistenceQuery.get(system)
+              .getReadJournalFor(SampoReadJournal.class, SampoReadJournal.IDENTIFIER);
+      var ids = journal.currentPersistenceIds().runFold(0, (count, _) -> count + 1, system);
+      assertThat(ids.toCompletableFuture().join()).isZero();
+    } finally {
+      system.terminate();
+    }
   }
 
   @Test

@@ -19,7 +19,8 @@ import org.apache.pekko.persistence.typed.state.javadsl.DurableStateBehavior;
 import org.apache.pekko.stream.javadsl.Sink;
 import sampo.pekko.state.SampoStateStore;
 
-/// An entity with durable state, and each kind of call of the store; then [LeasedShards].
+/// An entity with durable state, and each kind of call of the store; then [EventSourced] and
+/// [LeasedShards].
 ///
 /// The arguments are a name, the address of a member, and its URL for clients.
 public final class Application {
@@ -63,6 +64,7 @@ public final class Application {
     var system = ActorSystem.create(new Counter(), "shop", settings);
     try {
       use(system);
+      EventSourced.run(system);
       LeasedShards.run(settings);
       System.out.println("ok: " + arguments[0] + " Java " + Runtime.version().feature());
     } finally {

@@ -14,6 +14,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.persistence.AtomicWrite;
@@ -116,7 +117,9 @@ public final class JournalApplication implements AutoCloseable {
                   result::completeExceptionally, () -> onResponse.accept(response, result));
           return result.isDone() ? Behaviors.stopped() : Behaviors.same();
         });
-    send.accept(Adapter.toClassic(Adapter.spawnAnonymous(system, receiver)));
+    var name = "receiver-" + UUID.randomUUID();
+    send.accept(
+        Adapter.toClassic(Adapter.toTyped(system).systemActorOf(receiver, name, Props.empty())));
     return result;
   }
 

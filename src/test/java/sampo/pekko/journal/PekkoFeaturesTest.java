@@ -38,6 +38,7 @@ import sampo.client.TinyMember;
 final class PekkoFeaturesTest {
 
   private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final String PRODUCER = "pekko.reliable-delivery.producer-controller.";
 
   private final TinyCluster cluster = new TinyCluster();
   private final TinyMember member = cluster.start();
@@ -65,9 +66,9 @@ final class PekkoFeaturesTest {
             "eventsourced",
             "pekko.cluster.sharding.snapshot-after",
             3,
-            "pekko.reliable-delivery.producer-controller.durable-queue.request-timeout",
+            PRODUCER + "durable-queue.request-timeout",
             "60 s",
-            "pekko.reliable-delivery.producer-controller.event-sourced-durable-queue.snapshot-every",
+            PRODUCER + "event-sourced-durable-queue.snapshot-every",
             3));
   }
 

@@ -243,7 +243,7 @@ abstract class StateStoreRules {
 
   @Test
   void theValueInTheDocumentationIsReadable() {
-    get(application.client.put(PREFIX + "a", StoreApplication.documented("text")));
+    get(application.client.put(PREFIX + "a", StoreApplication.documented("reference", "text")));
     assertThatThrownBy(() -> application.read("a"))
         .hasMessageContaining("serializer 31 cannot read the state of a with the manifest");
     upsert("a", 8, "next");

@@ -63,14 +63,14 @@ final class StoreApplication implements AutoCloseable {
   }
 
   private static Config documented() {
-    return ConfigFactory.parseString(documented("hocon"));
+    return ConfigFactory.parseString(documented("guides", "hocon"));
   }
 
-  /// The first block of a language in the documentation.
-  static String documented(String language) {
+  /// The last block of a language in a part of the manual.
+  static String documented(String part, String language) {
     try {
-      var page = Files.readString(Path.of("docs", "guides", "persistence.md"));
-      int first = page.indexOf('\n', page.indexOf("```" + language)) + 1;
+      var page = Files.readString(Path.of("docs", part, "persistence.md"));
+      int first = page.indexOf('\n', page.lastIndexOf("```" + language)) + 1;
       return page.substring(first, page.indexOf("\n```", first));
     } catch (IOException missing) {
       throw new UncheckedIOException(missing);
