@@ -63,8 +63,8 @@ public final class JournalApplication implements AutoCloseable {
   private final ActorRef journal;
   private final ActorRef snapshots;
 
-  /// Names this application as the writer of its events.
-  private final String writer = UUID.randomUUID().toString();
+  /// The incarnation that writes. A test sets it to act as several on this node.
+  String writer = UUID.randomUUID().toString();
 
   JournalApplication(Map<String, ?> settings) {
     this(ActorSystem.create("shop", config(settings)));

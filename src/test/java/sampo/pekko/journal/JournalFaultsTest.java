@@ -148,11 +148,11 @@ final class JournalFaultsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {0, 50, 150, 300})
+  @ValueSource(longs = {0, 10, 150, 300})
   void aRecoveryOutlastsACompactionAndFailsIfADeletionOvertakesIt(long deleted) {
     var id = "overtaken" + deleted;
     get(west.write(id, 1, List.of(Collections.nCopies(300, "a"))));
-    var secondPage = holdNext(Kind.RANGE, id + "/0000000000000000101\u0012");
+    var secondPage = holdNext(Kind.RANGE, id + "/0000000000000000017\u0012");
     var recovery = east.replay(id, 1, ALL, ALL);
     secondPage.awaitArrival();
     get(west.delete(id, deleted));

@@ -20,6 +20,7 @@ import java.util.stream.LongStream;
 import org.apache.pekko.persistence.journal.EventSeq;
 import org.apache.pekko.persistence.journal.ReadEventAdapter;
 import org.apache.pekko.persistence.journal.Tagged;
+import org.apache.pekko.persistence.journal.WriteEventAdapter;
 import org.apache.pekko.persistence.query.EventEnvelope;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.AfterAll;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import sampo.pekko.journal.JournalApplication.Recovered;
 
@@ -55,11 +57,25 @@ abstract class JournalRules {
     }
   }
 
+  public static final class Failing implements WriteEventAdapter {
+    @Override
+    public String manifest(Object event) {
+      return "";
+    }
+
+    @Override
+    public Object toJournal(Object event) {
+      throw new IllegalArgumentException("cannot adapt " + event);
+    }
+  }
+
   void connect(Map<String, ?> members) {
     settings.putAll(members);
     String journal = SampoJournal.IDENTIFIER;
     settings.put(journal + ".event-adapters.doubling", Doubling.class.getName());
     settings.put(journal + ".event-adapter-bindings.\"java.lang.Integer\"", "doubling");
+    settings.put(journal + ".event-adapters.failing", Failing.class.getName());
+    settings.put(journal + ".event-adapter-bindings.\"java.lang.Double\"", "failing");
     east = new JournalApplication(settings);
     west = new JournalApplication(settings);
   }
@@ -149,16 +165,25 @@ abstract class JournalRules {
     }
   }
 
-  /// A classic actor counts on after a rejection.
-  @Test
-  void aRejectedEventLeavesAGapOnlyForItsOwnWriter() {
-    assertThat(get(east.append("gap", 1, "a", NOT_SERIALIZABLE))).hasSize(2);
-    get(east.append("gap", 3, "c"));
-    assertThat(get(east.append("gap", 4, NOT_SERIALIZABLE))).hasSize(1);
-    assertThat(west.recover("gap")).isEqualTo(new Recovered(List.of("c"), 3));
-    get(west.append("gap", 4, "d"));
+  /// A classic actor counts on after a rejection by the serializer or by an event adapter.
+  @ParameterizedTest
+  @CsvSource({"false,false", "false,true", "true,false", "true,true"})
+  void aRejectedEventLeavesAGapOnlyForItsOwnWriter(boolean byAdapter, boolean isOnOneNode) {
+    var id = "gap " + byAdapter + isOnOneNode;
+    Object bad = byAdapter ? (Object) 0.5 : NOT_SERIALIZABLE;
+    var other = isOnOneNode ? east : west;
+    assertThat(get(east.append(id, 1, "a", bad))).hasSize(2);
+    assertThat(other.recover(id).highest()).isZero();
+    get(east.append(id, 3, "c"));
+    assertThat(get(east.append(id, 4, bad))).hasSize(1);
+    var stale = east.writer;
 
-    assertThatThrownBy(() -> get(east.append("gap", 5, "e"))).hasMessageContaining("4 and not 3");
+    other.writer = "second of " + id;
+    assertThat(other.recover(id)).isEqualTo(new Recovered(List.of("c"), 3));
+    get(other.append(id, 4, "d"));
+
+    east.writer = stale;
+    assertThatThrownBy(() -> get(east.append(id, 5, "e"))).hasMessageContaining("4 and not 3");
   }
 
   @Test

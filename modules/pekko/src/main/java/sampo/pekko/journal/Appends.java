@@ -5,10 +5,8 @@ import static sampo.pekko.journal.CombinedTxns.MAX_OPERATIONS;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.persistence.AtomicWrite;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RequestOp;
@@ -44,41 +42,31 @@ final class Appends {
     final List<Optional<Exception>> rejections = new ArrayList<>();
 
     private final List<Append> appends = new ArrayList<>();
+    private final String writer;
     private final long first;
     private long last;
 
     private Batch(AtomicWrite first) {
       this.id = first.persistenceId();
+      this.writer = first.payload().head().writerUuid();
       this.first = first.lowestSequenceNr();
     }
   }
-
-  /// An entity counts on from `counted`, although its highest stored number is `stored`. A classic
-  /// actor does so after a rejected event, and any entity after a snapshot that is ahead.
-  private record Gap(long stored, long counted) {}
 
   private final Plugin plugin;
   private final JournalKeys keys;
   private final Events events;
   private final long maxBytes;
   private final CombinedTxns txns;
-  private final Map<String, Gap> gaps = new ConcurrentHashMap<>();
+  private final Gaps gaps;
 
-  Appends(Plugin plugin, Events events, long maxBytes) {
+  Appends(Plugin plugin, Events events, Gaps gaps, long maxBytes) {
     this.plugin = plugin;
     this.keys = new JournalKeys(plugin.prefix());
     this.events = events;
+    this.gaps = gaps;
     this.maxBytes = maxBytes;
     this.txns = new CombinedTxns(plugin.client());
-  }
-
-  /// Notes the number from which an entity counts on, after a recovery or a write.
-  void continuesAt(String id, long stored, long counted) {
-    if (counted > stored) {
-      gaps.put(id, new Gap(stored, counted));
-    } else {
-      gaps.remove(id);
-    }
   }
 
   /// Serializes events immediately, because the entity may change them afterwards.
@@ -98,6 +86,13 @@ final class Appends {
         batch.rejections.add(Optional.of(rejected));
       }
     }
+    return batch;
+  }
+
+  /// The writes of a call that Pekko has rejected itself.
+  static Batch rejected(List<AtomicWrite> writes) {
+    var batch = new Batch(writes.get(0));
+    batch.last = writes.get(writes.size() - 1).highestSequenceNr();
     return batch;
   }
 
@@ -136,13 +131,12 @@ final class Appends {
   }
 
   CompletionStage<Void> write(Batch batch) {
-    var gap = gaps.get(batch.id);
-    long known = gap != null && gap.counted == batch.first - 1 ? gap.stored : batch.first - 1;
-    CompletionStage<Long> stored = completedFuture(known);
+    CompletionStage<Long> stored =
+        completedFuture(gaps.storedBefore(batch.id, batch.writer, batch.first));
     for (var append : batch.appends) {
       stored = stored.thenCompose(previous -> write(batch.id, previous, append));
     }
-    return stored.thenAccept(highest -> continuesAt(batch.id, highest, batch.last));
+    return stored.thenAccept(highest -> gaps.written(batch.id, batch.writer, highest, batch.last));
   }
 
   /// @return the new highest number

@@ -22,7 +22,7 @@ import sampo.util.threads.Failures;
 /// numbers that its page can hold, or more after an empty page. That keeps the time linear.
 final class EventPages {
 
-  private static final int FIRST_EVENTS = 100;
+  private static final int FIRST_EVENTS = 16;
   private static final int MAX_EVENTS = 2000;
   private static final int GROWTH = 8;
   private static final long PAGE_BYTES = 1 << 20;

@@ -7,11 +7,14 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.persistence.AtomicWrite;
+import org.apache.pekko.persistence.PersistentEnvelope;
 import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.persistence.journal.japi.AsyncWriteJournal;
 import sampo.pekko.plugin.CallOrder;
 import sampo.pekko.plugin.Plugin;
+import scala.collection.immutable.Seq;
 import scala.concurrent.Future;
+import scala.jdk.javaapi.CollectionConverters;
 
 /// The journal of event-sourced actors, as a plugin of Pekko Persistence.
 ///
@@ -25,6 +28,7 @@ public final class SampoJournal extends AsyncWriteJournal {
 
   private final ActorSystem system;
   private final Events events;
+  private final Gaps gaps = new Gaps();
   private final Appends appends;
   private final CallOrder order;
 
@@ -35,8 +39,21 @@ public final class SampoJournal extends AsyncWriteJournal {
     this.system = context().system();
     var plugin = Plugin.of(system, settings, path);
     this.events = new Events(plugin);
-    this.appends = new Appends(plugin, events, settings.getBytes("max-write-bytes"));
+    this.appends = new Appends(plugin, events, gaps, settings.getBytes("max-write-bytes"));
     this.order = new CallOrder(system.dispatcher());
+  }
+
+  /// Pekko rejects a call itself if an event adapter throws. A classic actor then counts on too.
+  @Override
+  public Seq<AtomicWrite> preparePersistentBatch(Seq<PersistentEnvelope> call) {
+    try {
+      return super.preparePersistentBatch(call);
+    } catch (Throwable rejected) {
+      var writes = CollectionConverters.asJava(call).stream().filter(AtomicWrite.class::isInstance);
+      var batch = Appends.rejected(writes.map(AtomicWrite.class::cast).toList());
+      order.submit(batch.id, () -> appends.write(batch));
+      throw rejected;
+    }
   }
 
   @Override
@@ -61,7 +78,7 @@ public final class SampoJournal extends AsyncWriteJournal {
                 events
                     .highest(id)
                     .thenApply(highest -> {
-                      appends.continuesAt(id, highest, ofSnapshot);
+                      gaps.recovered(id, highest, ofSnapshot);
                       return highest;
                     })));
   }

@@ -5,6 +5,7 @@
 ///   creates.
 /// - [SampoReadJournal], [ScalaReadJournal]: the queries.
 /// - `Appends`, `CombinedTxns`: conditional writes of events, and one request for many of them.
+/// - `Gaps`: the sequence numbers that entities have skipped.
 /// - `Events`, `EventPages`: reading and deleting events.
 /// - `Snapshots`: saving, loading and deleting snapshots, in parts.
 /// - `JournalKeys`, `StoredEvent`, `StoredObject`, `SnapshotPart`: the stored format.
