@@ -14,6 +14,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(120)
 final class DefaultPluginsTest {
 
+  /// An earlier extension that makes Pekko read the settings.
+  private static final String EXTENSION =
+      "pekko.library-extensions += org.apache.pekko.persistence.Persistence\n";
+
   private static final String INCLUDED =
       """
 
@@ -34,7 +38,7 @@ final class DefaultPluginsTest {
           """)
   void aChoiceOfTheApplicationStays(String earlier, String later, String journal, String store) {
     var config =
-        ConfigFactory.parseString(choice(earlier) + INCLUDED + choice(later))
+        ConfigFactory.parseString(EXTENSION + choice(earlier) + INCLUDED + choice(later))
             .withFallback(ConfigFactory.defaultReferenceUnresolved())
             .resolve();
     var system = ActorSystem.create("shop", config);

@@ -138,11 +138,21 @@ abstract class JournalRules {
     assertThat(west.recover(id)).isEqualTo(new Recovered(List.of("a", "b"), 2));
   }
 
+  /// After a restart, a classic actor can send its next events before it learns of a failure.
+  @Test
+  void aStaleIncarnationCannotGoOnAfterItsConflict() {
+    get(west.append("goes on", 1, "a"));
+    assertThatThrownBy(() -> get(east.append("goes on", 1, "b"))).hasMessageContaining("is 1");
+    assertThatThrownBy(() -> get(east.append("goes on", 2, "c"))).hasMessageContaining("earlier");
+    assertThat(west.recover("goes on").events()).containsExactly("a");
+  }
+
   @Test
   void aStaleIncarnationFailsAlsoAfterAllEventsAreDeleted() {
     get(east.append("cleared", 1, "a"));
     get(east.delete("cleared", ALL));
     assertThatThrownBy(() -> get(west.append("cleared", 1, "b"))).hasMessageContaining("is 1");
+    west.writer = "recovered";
     get(west.append("cleared", 2, "b"));
     assertThat(east.recover("cleared")).isEqualTo(new Recovered(List.of("b"), 2));
   }

@@ -1,6 +1,7 @@
 package sampo.pekko.journal;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
 import static sampo.pekko.journal.CombinedTxns.MAX_OPERATIONS;
 
 import java.util.ArrayList;
@@ -131,12 +132,23 @@ final class Appends {
   }
 
   CompletionStage<Void> write(Batch batch) {
+    long known = gaps.storedBefore(batch.id, batch.writer, batch.first);
     CompletionStage<Long> stored =
-        completedFuture(gaps.storedBefore(batch.id, batch.writer, batch.first));
+        known == Gaps.UNKNOWN
+            ? failedFuture(
+                new IllegalStateException(
+                    "cannot append to %s, because an earlier append has failed; recover the entity"
+                        .formatted(batch.id)))
+            : completedFuture(known);
     for (var append : batch.appends) {
       stored = stored.thenCompose(previous -> write(batch.id, previous, append));
     }
-    return stored.thenAccept(highest -> gaps.written(batch.id, batch.writer, highest, batch.last));
+    return stored
+        .thenAccept(highest -> gaps.written(batch.id, batch.writer, highest, batch.last))
+        .exceptionallyCompose(failure -> {
+          gaps.failed(batch.id, batch.writer, batch.last);
+          return failedFuture(failure);
+        });
   }
 
   /// @return the new highest number

@@ -4,7 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /// The entities that count on from a higher sequence number than the stored one: a classic actor
-/// after a rejected event, and any entity after a snapshot that is ahead of the journal.
+/// after a rejected or failed event, and any entity after a snapshot that is ahead of the journal.
 /// Thread-safe.
 ///
 /// Their next append must be compared with the last number that they know to be stored. The number
@@ -14,6 +14,10 @@ final class Gaps {
   /// Nothing tells a journal that an actor has stopped, so the oldest gaps are forgotten. The next
   /// append of such an actor expects the skipped number, and so normally fails.
   private static final int KEPT = 50_000;
+
+  /// Stands for the stored number after a failed append, which no other may follow. A classic actor
+  /// that has restarted can send one before it learns of the failure.
+  static final long UNKNOWN = -1;
 
   /// A recovery does not name its incarnation.
   private static final String RECOVERED = "recovered";
@@ -33,6 +37,10 @@ final class Gaps {
     note(new Incarnation(id, writer), stored, counted);
     gaps.computeIfPresent(
         new Incarnation(id, RECOVERED), (any, gap) -> gap.stored == stored ? gap : null);
+  }
+
+  synchronized void failed(String id, String writer, long counted) {
+    note(new Incarnation(id, writer), UNKNOWN, counted);
   }
 
   private void note(Incarnation incarnation, long stored, long counted) {

@@ -11,6 +11,7 @@ import org.apache.pekko.persistence.SelectedSnapshot;
 import org.apache.pekko.persistence.SnapshotMetadata;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 import org.apache.pekko.persistence.snapshot.japi.SnapshotStore;
+import org.jspecify.annotations.Nullable;
 import sampo.pekko.plugin.CallOrder;
 import sampo.pekko.plugin.Plugin;
 import scala.PartialFunction;
@@ -30,9 +31,9 @@ public final class SampoSnapshotStore extends SnapshotStore {
   private final Snapshots snapshots;
   private final CallOrder order;
 
-  /// Whether the next deletion is the one with which Pekko cleans up after a failed save. It is
-  /// skipped: it would remove an earlier snapshot of that number, whose events may be gone.
-  private boolean hasSaveFailed;
+  /// The object with which Pekko asks for a deletion after a failed save. That one is skipped: it
+  /// would remove an earlier snapshot of the same number, whose events may be gone.
+  private @Nullable SnapshotMetadata ofFailedSave;
 
   /// Called by Pekko through reflection.
   ///
@@ -46,7 +47,7 @@ public final class SampoSnapshotStore extends SnapshotStore {
   @Override
   public PartialFunction<Object, BoxedUnit> receivePluginInternal() {
     return ReceiveBuilder.create()
-        .match(SaveSnapshotFailure.class, failed -> hasSaveFailed = true)
+        .match(SaveSnapshotFailure.class, failed -> ofFailedSave = failed.metadata())
         .build()
         .onMessage();
   }
@@ -66,9 +67,10 @@ public final class SampoSnapshotStore extends SnapshotStore {
 
   /// As in Pekko's local store, the timestamp 0 stands for any.
   @Override
+  @SuppressWarnings("ReferenceEquality") // an entity's own deletion can have equal metadata
   public Future<Void> doDeleteAsync(SnapshotMetadata one) {
-    if (hasSaveFailed) {
-      hasSaveFailed = false;
+    if (one == ofFailedSave) {
+      ofFailedSave = null;
       return asScala(CompletableFuture.completedFuture(null));
     }
     long latest = one.timestamp() == 0 ? Long.MAX_VALUE : one.timestamp();
