@@ -1,6 +1,9 @@
 package application;
 
 import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -17,7 +20,8 @@ import sampo.pekko.journal.SampoJournal;
 
 /// Measures Sampo's journal and that of pekko-persistence-jdbc in turn, both with their defaults.
 ///
-/// The arguments are the address of a member, the URL of the database, and the number of rounds.
+/// The arguments are the address of a member, the URL of the database, the number of rounds, and
+/// the URL of a member's metrics.
 public final class Application {
 
   private static final String SETTINGS =
@@ -45,7 +49,7 @@ public final class Application {
     this.rounds = rounds;
   }
 
-  public static void main(String[] arguments) {
+  public static void main(String[] arguments) throws IOException {
     var settings = ConfigFactory.parseString(SETTINGS.formatted(arguments[0], arguments[1]));
     var system = ActorSystem.create("bench", ConfigFactory.load(settings));
     try {
@@ -54,7 +58,7 @@ public final class Application {
       bench.compare("a lone persist, mean ms", bench::loneMillis);
       bench.compare("a recovery of 10,000 events, ms", bench::recoveryMillis);
       for (int events = 10_000; events <= 1_000_000; events *= 10) {
-        bench.grow(events);
+        bench.grow(events, URI.create(arguments[3]));
       }
     } finally {
       system.terminate();
@@ -102,12 +106,26 @@ public final class Application {
     return median(IntStream.range(0, 5).mapToObj(i -> recover(journal, id, 10_000)).toList());
   }
 
-  private void grow(int events) {
+  private void grow(int events, URI metrics) throws IOException {
     var id = newId();
+    double index = metric(metrics, "sampo_index_memory_bytes");
+    double stored = metric(metrics, "etcd_mvcc_db_total_size_in_use_in_bytes");
     double writing = fill(SAMPO, id, events);
     print(
         "%,d events of one entity in Sampo, microseconds for each: write %.1f, recovery %.1f",
         events, writing * 1000 / events, recover(SAMPO, id, events) * 1000 / events);
+    print(
+        "  bytes for each: index %.0f, quota %.0f",
+        (metric(metrics, "sampo_index_memory_bytes") - index) / events,
+        (metric(metrics, "etcd_mvcc_db_total_size_in_use_in_bytes") - stored) / events);
+  }
+
+  private static double metric(URI metrics, String name) throws IOException {
+    try (var body = metrics.toURL().openStream()) {
+      var lines = new String(body.readAllBytes(), StandardCharsets.UTF_8).lines();
+      var line = lines.filter(one -> one.startsWith(name + " ")).findAny().orElseThrow();
+      return Double.parseDouble(line.substring(name.length()));
+    }
   }
 
   private double fill(String journal, String id, int events) {

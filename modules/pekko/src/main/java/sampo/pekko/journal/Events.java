@@ -8,6 +8,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.persistence.PersistentRepr;
+import org.apache.pekko.stream.OverflowStrategy;
 import org.apache.pekko.stream.javadsl.Source;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.mvccpb.KeyValue;
@@ -42,6 +43,8 @@ final class Events {
             () -> completedFuture(new EventPages(plugin, id, from, to, isRecovery)),
             EventPages::next,
             pages -> completedFuture(Done.done()))
+        // The member reads the next page while this one is deserialized.
+        .buffer(1, OverflowStrategy.backpressure())
         .mapConcat(page -> page)
         .map(pair -> StoredEvent.decode(id, pair, plugin.serialization()));
   }
