@@ -152,7 +152,7 @@ abstract class JournalRules {
     get(east.append("cleared", 1, "a"));
     get(east.delete("cleared", ALL));
     assertThatThrownBy(() -> get(west.append("cleared", 1, "b"))).hasMessageContaining("is 1");
-    west.writer = "recovered";
+    west.writer = "after a restart";
     get(west.append("cleared", 2, "b"));
     assertThat(east.recover("cleared")).isEqualTo(new Recovered(List.of("b"), 2));
   }
