@@ -87,16 +87,18 @@ class StarterTest {
 
   @Test
   void eachKeyHasItsOwnLockAndALossIsReported(URI member, TestCluster cluster, SampoClient client) {
-    assertThatThrownBy(SampoClient.class::getDeclaredMethods)
+    assertThatThrownBy(() -> Class.forName("org.apache.pekko.actor.typed.ActorRef"))
         .as("this application has no Pekko")
-        .isInstanceOf(NoClassDefFoundError.class);
+        .isInstanceOf(ClassNotFoundException.class);
     try (var context = start(member, "--sampo.lock-prefix=own/", "--sampo.session-ttl=1h")) {
       var locks = context.getBean(LockRegistry.class);
       var lock = (FencedLock) locks.obtain("a/b");
       lock.lock();
       assertThat(lock.fence().key().toStringUtf8()).startsWith("own/a%2Fb/");
       for (var key : List.of("a/b", "a", "a%2Fb", "a/b/c", "")) {
-        var other = CompletableFuture.supplyAsync(() -> locks.obtain(key).tryLock());
+        var other =
+            CompletableFuture.supplyAsync(
+                () -> locks.obtain(key).tryLock(), task -> new Thread(task).start());
         assertThat(other.join()).as(key).isEqualTo(!key.equals("a/b"));
       }
       var lost = lock.lost();

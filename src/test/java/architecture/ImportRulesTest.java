@@ -88,7 +88,8 @@ final class ImportRulesTest {
           node.observe node.tasks
 
           client
-          client.recipes client.requests
+          client.recipes
+          client.requests
           client.transport
 
           api.dashboard api.gateway api.grpc
@@ -262,6 +263,7 @@ final class ImportRulesTest {
     ArchConfiguration.get().setResolveMissingDependenciesFromClassPath(false);
     return new ClassFileImporter()
         .withImportOption(file -> GENERATED.stream().noneMatch(name -> isIn(name, file)))
+        .withImportOption(file -> !file.contains(Source.ANCHOR))
         .importPaths(Modules.CLASSES);
   }
 

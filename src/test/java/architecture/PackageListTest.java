@@ -31,6 +31,7 @@ final class PackageListTest {
       try (var files = Files.walk(root)) {
         files
             .filter(file -> file.toString().endsWith(".java") && !file.endsWith("module-info.java"))
+            .filter(file -> !file.toString().contains(Source.ANCHOR))
             .forEach(file -> names.add(topLevelPackageOf(root.relativize(file))));
       }
     }

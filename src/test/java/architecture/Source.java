@@ -18,6 +18,9 @@ import javax.tools.ToolProvider;
 /// A Java file, as text and as the syntax tree of the compiler.
 record Source(Path path, String text, CompilationUnitTree tree, SourcePositions positions) {
 
+  /// The empty interfaces of the starter in Pekko's packages, which are no packages of Sampo.
+  static final String ANCHOR = "SampoAnchor.";
+
   static Source parse(Path path, String text) {
     return parse(List.of(new Text(path, text))).getFirst();
   }

@@ -142,7 +142,7 @@ final class TidyTest {
   @Test
   void everyPackageIsDescribed() {
     Set<Path> described = packages(path -> path.endsWith("package-info.java"));
-    assertThat(packages(path -> true)).isSubsetOf(described);
+    assertThat(packages(path -> !path.toString().contains(Source.ANCHOR))).isSubsetOf(described);
   }
 
   private static Set<Path> packages(Predicate<Path> file) {

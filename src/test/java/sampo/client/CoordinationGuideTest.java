@@ -6,6 +6,7 @@ import static sampo.client.RecipeRules.get;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import sampo.api.grpc.ClientPort;
 import sampo.coordination.Fence;
 import sampo.coordination.FencedLock;
+import sampo.coordination.Leader;
 import sampo.coordination.LeaderLatch;
 import sampo.coordination.PrefixCache;
 
@@ -81,8 +83,15 @@ final class CoordinationGuideTest {
               }
             });
     assertThat(latch.await(RecipeRules.TIMEOUT)).isTrue();
+    Optional<Leader> leader = client.leader("leaders/mailer").toCompletableFuture().join();
+    client.watchLeader("leaders/mailer", now -> log.add(now.map(Leader::value).orElse("nobody")));
+    assertThat(leader).map(Leader::value).contains(address);
+    await(() -> log.size() == 3);
     latch.close();
-    assertThat(log).containsExactly("report true", "start true", "stop");
+    await(() -> log.size() == 5);
+    assertThat(log)
+        .containsExactlyInAnyOrder("report true", "start true", address, "stop", "nobody")
+        .endsWith("stop", "nobody");
   }
 
   @Test

@@ -36,6 +36,13 @@ final class CoordinationTest {
   }
 
   @Nested
+  final class Threads extends ApplicationThreadRules {
+    Threads() {
+      super("127.0.0.1:" + port.port());
+    }
+  }
+
+  @Nested
   final class Caches extends PrefixCacheRules {
     Caches() {
       super("127.0.0.1:" + port.port());

@@ -29,6 +29,15 @@ final class EtcdCoordinationTest {
   }
 
   @Nested
+  final class Threads extends ApplicationThreadRules {
+    @RegisterExtension static final Cluster cluster = EtcdCluster.of(1);
+
+    Threads() {
+      super(cluster.member(0).endpoint());
+    }
+  }
+
+  @Nested
   final class Caches extends PrefixCacheRules {
     @RegisterExtension static final Cluster cluster = EtcdCluster.of(1);
 

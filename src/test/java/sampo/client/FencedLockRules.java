@@ -236,9 +236,9 @@ abstract class FencedLockRules extends CoordinationFixture {
     var fence = lock.fence();
     var lease = revoke();
     get(lock.lost());
+    assertThatThrownBy(lock::tryLock).isInstanceOf(LockLostException.class);
     assertThat(lock.isHeldByCurrentThread()).isFalse();
     assertThatThrownBy(lock::fence).isInstanceOf(LockLostException.class);
-    assertThatThrownBy(lock::tryLock).isInstanceOf(LockLostException.class);
     lock.unlock();
     assertThatThrownBy(lock::unlock)
         .isInstanceOf(LockLostException.class)

@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -27,6 +28,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import sampo.etcd.EtcdError;
 
 /// Stands between a client and any etcd, so that a test chooses the order of single messages.
 final class GrpcProxy implements AutoCloseable {
@@ -84,10 +87,19 @@ final class GrpcProxy implements AutoCloseable {
   private final Set<Call> calls = ConcurrentHashMap.newKeySet();
   private final ManagedChannel member;
   private final Server server;
+  private final Map<String, EtcdError> rejections = new ConcurrentHashMap<>();
+  private final AtomicInteger hanging = new AtomicInteger();
+  private final AtomicInteger checks = new AtomicInteger();
+  private volatile boolean isHung;
   private volatile boolean isCut;
 
   /// @param endpoint as `host:port`
   GrpcProxy(String endpoint) {
+    this(endpoint, Integer.MAX_VALUE);
+  }
+
+  /// @param streams the limit of each connection
+  GrpcProxy(String endpoint, int streams) {
     member =
         Grpc.newChannelBuilder(endpoint, InsecureChannelCredentials.create())
             .maxInboundMessageSize(Integer.MAX_VALUE)
@@ -108,6 +120,7 @@ final class GrpcProxy implements AutoCloseable {
       server =
           NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
               .permitKeepAliveTime(5, TimeUnit.SECONDS) // as etcd does
+              .maxConcurrentCallsPerConnection(streams)
               .fallbackHandlerRegistry(registry)
               .executor(steps)
               .build()
@@ -131,9 +144,15 @@ final class GrpcProxy implements AutoCloseable {
       this.forward = member.newCall(client.getMethodDescriptor(), CallOptions.DEFAULT);
       Context.ROOT.detach(own);
       calls.add(this);
-      if (isCut) {
+      checks.addAndGet(method.equals("Status") ? 1 : 0);
+      var rejection = rejections.remove(method);
+      if (isCut || isHung || rejection != null) {
         requests = new CompletableFuture<>();
-        end(Status.UNAVAILABLE, new Metadata());
+        if (isHung) {
+          hanging.incrementAndGet();
+        } else {
+          end(rejection == null ? Status.UNAVAILABLE : statusOf(rejection), new Metadata());
+        }
         return;
       }
       client.sendHeaders(new Metadata());
@@ -222,6 +241,29 @@ final class GrpcProxy implements AutoCloseable {
     CompletableFuture.runAsync(
             () -> calls.forEach(call -> call.end(Status.UNAVAILABLE, new Metadata())), steps)
         .join();
+  }
+
+  /// Leaves each new call without a response.
+  void hang() {
+    isHung = true;
+  }
+
+  /// The number of calls since [#hang].
+  int hanging() {
+    return hanging.get();
+  }
+
+  /// The number of calls for the status so far.
+  int checks() {
+    return checks.get();
+  }
+
+  void rejectNext(String method, EtcdError error) {
+    rejections.put(method, error);
+  }
+
+  private static Status statusOf(EtcdError error) {
+    return Status.Code.valueOf(error.code().name()).toStatus().withDescription(error.text());
   }
 
   void heal() {

@@ -101,7 +101,7 @@ final class RecipeFaultsTest {
   void theLateKeyOfAWithdrawnCallIsDeleted() {
     var owner = get(get(patient.openSession(LONG)).lock("taken"));
     var session = get(client.openSession(LONG));
-    applyLate(() -> session.tryLock("taken"));
+    applyLate(() -> session.lock("taken", Duration.ofNanos(1)).exceptionally(_ -> null));
     await(() -> keysOf(patient, "taken").equals(List.of(owner.key().toStringUtf8())));
     get(session.close());
   }

@@ -15,6 +15,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.stream.javadsl.Source;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import sampo.api.grpc.ClientPort;
@@ -30,7 +36,7 @@ final class WithoutPekkoTest {
       ".*(grpc|netty|protobuf|guava|failureaccess|gson|perfmark|slf4j-api|typesafe|pcollections"
           + "|assertj).*[.]jar";
 
-  private static URLClassLoader loader() throws IOException {
+  static URLClassLoader loader() throws IOException {
     var urls = new ArrayList<URL>();
     urls.add(Path.of("modules/client/target/classes").toUri().toURL());
     urls.add(WithoutPekkoTest.class.getProtectionDomain().getCodeSource().getLocation());
@@ -101,6 +107,22 @@ final class WithoutPekkoTest {
     } finally {
       thread.setContextClassLoader(usual);
     }
+  }
+
+  /// The starter for Spring Boot has a placeholder for each.
+  @Test
+  void theMethodsOfTheClientNameThreeTypesOfPekko() {
+    var types =
+        Stream.of(SampoClient.class, KeySpace.class)
+            .flatMap(type -> Stream.of(type.getDeclaredMethods()))
+            .flatMap(method ->
+                Pattern.compile("(org\\.apache\\.pekko|scala)\\.[\\w.$]+")
+                    .matcher(method.toGenericString())
+                    .results())
+            .map(MatchResult::group);
+    assertThat(types.distinct())
+        .containsExactlyInAnyOrder(
+            NotUsed.class.getName(), ActorSystem.class.getName(), Source.class.getName());
   }
 
   /// Frameworks list the methods of their objects. The guide names the classes for which that

@@ -69,7 +69,7 @@ final class GuideTextTest {
         List.of("main/java/sample/Catalog.java", "test/java/sample/ShopTestBase.java")) {
       sources.append(tokens(Files.readString(Path.of("samples/spring/src", name))));
     }
-    assertThat(examples("java")).hasSize(29);
+    assertThat(examples("java")).hasSize(30);
     for (String example : examples("java")) {
       for (String part : example.split("\n\n(?=\\S)", -1)) {
         assertThat(sources).contains(tokens(ADDRESS.matcher(part).replaceAll("endpoint")));

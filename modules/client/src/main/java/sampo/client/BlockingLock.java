@@ -2,59 +2,74 @@ package sampo.client;
 
 import com.google.protobuf.ByteString;
 import java.time.Duration;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import org.jspecify.annotations.Nullable;
+import sampo.client.recipes.ThreadHolds;
+import sampo.client.recipes.ThreadHolds.Hold;
+import sampo.client.recipes.TimeLimit;
 import sampo.coordination.Fence;
 import sampo.coordination.FencedLock;
 import sampo.coordination.LockLostException;
+import sampo.util.threads.Waits;
 
 /// A [FencedLock] on the recipe of [Recipes#lock]. Each thread that waits is one call in the queue.
-/// This object has no state: the session keeps the [Holds], so that all locks of a name share them.
+/// This object has no state: the session keeps the [ThreadHolds], so that all locks of a name share
+/// them.
+///
+/// A thread blocks only in [Waits], and needs no thread for callbacks to wake it.
+///
+/// A timed wait needs a key for its place in the order, and so writes two revisions even if it
+/// fails. A thread that polls a lock, as Spring Integration's leader election does, would write
+/// them for days. So a thread whose wait has failed, and that waits no longer for the same owner
+/// again, stays outside the queue until that owner has gone. Callers who come meanwhile pass it, as
+/// they could between two of its calls.
 record BlockingLock(RenewingSession session, String name) implements FencedLock {
 
-  /// The locks that the threads of a session have acquired. Only its thread uses an entry.
-  static final class Holds {
-    private final Map<Owner, Hold> byOwner = new ConcurrentHashMap<>();
-  }
-
-  private record Owner(String name, Thread thread) {}
-
-  /// @param count the acquisitions that are not undone yet
-  private record Hold(LockWaiter place, long count) {}
-
-  /// A way to wait for the outcome of a call.
+  /// A way to block.
   @FunctionalInterface
   private interface Wait<E extends Exception> {
-    LockWaiter until(LockCall<LockWaiter> call, CompletableFuture<LockWaiter> outcome) throws E;
+    void until(CompletionStage<?> stage) throws E;
   }
 
   @Override
   public void lock() {
-    acquire(Recipes.NO_LIMIT, (call, outcome) -> outcome.join());
+    acquire(withoutDeadline(Recipes.NO_LIMIT), Waits::uninterruptibly);
   }
 
   @Override
   public void lockInterruptibly() throws InterruptedException {
     rejectInterrupted();
-    acquire(Recipes.NO_LIMIT, this::interruptibly);
+    acquire(withoutDeadline(Recipes.NO_LIMIT), Waits::interruptibly);
   }
 
   @Override
   public boolean tryLock() {
-    return acquire(Duration.ZERO, (call, outcome) -> outcome.join());
+    return acquire(withoutDeadline(Duration.ZERO), Waits::uninterruptibly);
   }
 
   @Override
   public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
     rejectInterrupted();
-    return acquire(Duration.ofNanos(unit.toNanos(time)), this::interruptibly);
+    var atMost = Duration.ofNanos(unit.toNanos(time));
+    try (var limit = new TimeLimit(session.inner().threads(), atMost, this::floor)) {
+      return acquire(limit, Waits::interruptibly);
+    }
+  }
+
+  /// Only the rules of [LockCall] limit such a call.
+  private TimeLimit withoutDeadline(Duration atMost) {
+    return new TimeLimit(session.inner().threads(), atMost, null);
+  }
+
+  private TimeLimit.Floor floor() {
+    var settings = session.inner().settings();
+    boolean isStarting = !session.hasOpened();
+    var least = isStarting ? settings.timeout() : settings.knockTimeout();
+    return new TimeLimit.Floor(least, isStarting, session.inner().route(), settings.retryPause());
   }
 
   private static void rejectInterrupted() throws InterruptedException {
@@ -65,21 +80,22 @@ record BlockingLock(RenewingSession session, String name) implements FencedLock 
 
   /// A lock can be lost between its grant and the moment at which the thread runs. The thread has
   /// done nothing with it then, and waits again.
-  private <E extends Exception> boolean acquire(Duration atMost, Wait<E> wait) throws E {
-    var hold = find();
-    if (hold != null) {
-      rejectLost(hold.place);
-      holds().put(owner(), new Hold(hold.place, hold.count + 1));
+  private <E extends Exception> boolean acquire(TimeLimit limit, Wait<E> wait) throws E {
+    var hold = holds().get(name);
+    if (hold != null && !hold.isLossKnown()) {
+      rejectLost(hold);
+      holds().replace(name, hold.plus(1));
       return true;
+    } else if (hold != null) {
+      // The key of a lost session would make the thread wait for itself.
+      var unused = hold.place().release();
     }
-    long begun = session.inner().nanoTime();
-    for (var left = atMost; ; left = atMost.minusNanos(session.inner().nanoTime() - begun)) {
-      var place = request(left, wait);
+    while (true) {
+      var place = request(limit, wait);
       if (place == null) {
         return false;
       }
-      if (place.isHeld()) {
-        holds().put(owner(), new Hold(place, 1));
+      if (place.isHeld() && holds().add(name, place)) {
         return true;
       }
       var unused = place.release();
@@ -87,71 +103,97 @@ record BlockingLock(RenewingSession session, String name) implements FencedLock 
   }
 
   /// @return null if the lock is taken
-  private <E extends Exception> @Nullable LockWaiter request(Duration atMost, Wait<E> wait)
+  private <E extends Exception> @Nullable LockWaiter request(TimeLimit limit, Wait<E> wait)
       throws E {
-    var call = LockCall.exclusive(session.inner(), name, ByteString.EMPTY, atMost);
-    var outcome = call.start();
-    session.enqueue(call);
+    var call = LockCall.exclusive(session.inner(), name, ByteString.EMPTY, limit.left());
+    var outcome = session.start(call);
+    holds()
+        .refusal(name)
+        .filter(last -> !call.isTimeOver() && limit.atMost().compareTo(last.waited()) <= 0)
+        .ifPresentOrElse(
+            last -> call.awaitOwner(last.owner()).thenRun(() -> session.enqueue(call)),
+            () -> session.enqueue(call));
+    limit.over().thenRun(call::expire);
+    boolean isInterrupted = true;
     try {
-      return wait.until(call, outcome);
-    } catch (CompletionException failed) {
-      var cause = failed.getCause();
-      if (cause instanceof ClientException.NotFree taken) {
-        cause = taken.getCause();
-        if (cause == null) {
-          return null;
-        }
+      wait.until(outcome);
+      isInterrupted = false;
+    } finally {
+      if (isInterrupted) {
+        withdraw(call, session.inner().settings().knockTimeout(), limit);
       }
-      throw cause instanceof RuntimeException known ? known : failed;
+    }
+    try {
+      return outcome.join();
+    } catch (CompletionException failed) {
+      return refused(call, limit, failed);
     }
   }
 
-  /// An interrupted thread waits a moment for the deletion of its key, so that its next call, or
-  /// that of a thread which has awaited its end, finds the queue as it was.
-  private LockWaiter interruptibly(LockCall<LockWaiter> call, CompletableFuture<LockWaiter> outcome)
-      throws InterruptedException {
-    try {
-      return outcome.get();
-    } catch (ExecutionException failed) {
-      throw new CompletionException(failed.getCause());
-    } catch (InterruptedException interrupted) {
-      if (!outcome.cancel(false)) {
-        outcome.thenAccept(LockWaiter::release);
-      }
-      var client = session.inner();
-      client.within(client.settings().knockTimeout(), call.gone()).join();
-      throw interrupted;
+  /// Waits a moment for the deletion of the key, so that the next call of this thread, or that of a
+  /// thread which has awaited its end, finds the queue as it was.
+  private void withdraw(LockCall call, Duration moment, TimeLimit limit) {
+    call.cancel();
+    if (!call.isStrict() && !call.gone().isDone()) {
+      var withdrawn = CompletableFuture.anyOf(call.gone(), limit.over());
+      Waits.uninterruptibly(session.inner().within(moment, withdrawn));
     }
+  }
+
+  private @Nullable LockWaiter refused(LockCall call, TimeLimit limit, CompletionException failed) {
+    if (call.hasEntered()) {
+      withdraw(call, session.inner().settings().attemptTimeout(), limit);
+    }
+    var cause = failed.getCause();
+    if (cause instanceof ClientException.NotFree taken) {
+      cause = taken.getCause();
+      if (cause == null) {
+        call.owner()
+            .filter(owner -> limit.atMost().compareTo(Duration.ZERO) > 0)
+            .ifPresent(
+                owner -> holds().refused(name, new ThreadHolds.Refusal(owner, limit.atMost())));
+        return null;
+      }
+    }
+    throw cause instanceof RuntimeException known ? known : failed;
   }
 
   @Override
   public void unlock() {
     var hold = acquired();
-    if (hold.count > 1) {
-      holds().put(owner(), new Hold(hold.place, hold.count - 1));
+    if (hold.count() > 1) {
+      holds().replace(name, hold.plus(-1));
       return;
     }
-    holds().remove(owner());
-    hold.place.close();
-    rejectLost(hold.place);
+    hold.place().close();
+    holds().replace(name, hold.outer());
+    holds().check();
+    var loss = hold.place().loss();
+    if (loss.isPresent()) {
+      throw lost(loss.get());
+    }
   }
 
   @Override
   public boolean isHeldByCurrentThread() {
-    var hold = find();
-    return hold != null && hold.place.isHeld();
+    var hold = holds().get(name);
+    if (hold == null || hold.place().isHeld()) {
+      return hold != null;
+    }
+    holds().replace(name, hold.withKnownLoss());
+    return false;
   }
 
   @Override
   public Fence fence() {
-    var place = acquired().place;
-    rejectLost(place);
-    return place.fence();
+    var hold = acquired();
+    rejectLost(hold);
+    return hold.place().fence();
   }
 
   @Override
   public CompletionStage<Void> lost() {
-    return session.client().deliver(acquired().place.lost());
+    return session.client().signal(acquired().place().lost());
   }
 
   @Override
@@ -159,15 +201,20 @@ record BlockingLock(RenewingSession session, String name) implements FencedLock 
     throw new UnsupportedOperationException("a lock among processes has no conditions");
   }
 
-  private void rejectLost(LockWaiter place) {
-    var loss = place.loss();
+  private void rejectLost(Hold<LockWaiter> hold) {
+    var loss = hold.place().loss();
     if (loss.isPresent()) {
-      throw new LockLostException("the lock \"%s\" was lost: %s".formatted(name, loss.get()));
+      holds().replace(name, hold.withKnownLoss());
+      throw lost(loss.get());
     }
   }
 
-  private Hold acquired() {
-    var hold = find();
+  private LockLostException lost(String reason) {
+    return new LockLostException("the lock \"%s\" was lost: %s".formatted(name, reason));
+  }
+
+  private Hold<LockWaiter> acquired() {
+    var hold = holds().get(name);
     if (hold == null) {
       throw new IllegalMonitorStateException(
           "this thread has not acquired the lock \"%s\"".formatted(name));
@@ -175,16 +222,8 @@ record BlockingLock(RenewingSession session, String name) implements FencedLock 
     return hold;
   }
 
-  private @Nullable Hold find() {
-    return holds().get(owner());
-  }
-
-  private Map<Owner, Hold> holds() {
-    return session.holds().byOwner;
-  }
-
-  private Owner owner() {
-    return new Owner(name, Thread.currentThread());
+  private ThreadHolds<LockWaiter> holds() {
+    return session.holds();
   }
 
   @Override

@@ -5,7 +5,11 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import sampo.coordination.Fence;
+import sampo.coordination.Leader;
 import sampo.etcd.mvccpb.Event;
 import sampo.etcd.mvccpb.KeyValue;
 
@@ -15,11 +19,26 @@ final class Candidates {
 
   private final Map<ByteString, KeyValue> byKey = new HashMap<>();
   private @Nullable KeyValue leader;
+  private boolean isListed;
 
   /// Applies an update.
   ///
   /// @return the leader if it or its value has changed; otherwise empty
   List<KeyValue> apply(WatchUpdate update) {
+    return change(update).stream().flatMap(Optional::stream).toList();
+  }
+
+  /// As [#apply], but it also tells that nobody leads, and has an element after the first list.
+  List<Optional<Leader>> changes(WatchUpdate update) {
+    return change(update).stream().map(first -> first.map(Candidates::leaderOf)).toList();
+  }
+
+  static Leader leaderOf(KeyValue first) {
+    var fence = new Fence(first.getKey(), first.getCreateRevision());
+    return new Leader(first.getValue().toStringUtf8(), fence);
+  }
+
+  private List<Optional<KeyValue>> change(WatchUpdate update) {
     if (update instanceof WatchUpdate.Events changes) {
       changes.events().forEach(this::apply);
     } else if (update instanceof WatchUpdate.Listed listed) {
@@ -38,7 +57,9 @@ final class Candidates {
         byKey.values().stream()
             .min(Comparator.comparingLong(KeyValue::getCreateRevision))
             .orElse(null);
-    return leader == null || leader.equals(before) ? List.of() : List.of(leader);
+    boolean isNews = !isListed || !Objects.equals(leader, before);
+    isListed = true;
+    return isNews ? List.of(Optional.ofNullable(leader)) : List.of();
   }
 
   private void apply(Event event) {

@@ -35,6 +35,9 @@ import sampo.util.threads.Failures;
 ///
 /// A write is sent again in the same way if it has a number ([ClientWriter]), because the members
 /// apply each number once. A write without a number is sent to one member only.
+///
+/// A call of a session does not wait for a member that hangs while another one responds
+/// ([Route#hangs]): the session retries even its writes.
 final class ClientCall<R> {
 
   /// Members that have never been reachable get so many times `knock-timeout` to start.
@@ -49,6 +52,7 @@ final class ClientCall<R> {
   private final ClientRequest<R> request;
   private final @Nullable ClientWriter writer;
   private final ObservedRequest observed;
+  private final boolean isOfSession;
   private final CallDeadline deadline;
   private final CallOutcome<R> outcome;
   private final Set<MemberConnection> tried = new HashSet<>();
@@ -63,7 +67,9 @@ final class ClientCall<R> {
       Route route,
       ClientRequest<R> request,
       @Nullable ClientWriter writer,
-      ObservedRequest observed) {
+      ObservedRequest observed,
+      boolean isOfSession) {
+    this.isOfSession = isOfSession;
     this.writer = writer;
     this.observed = observed;
     this.threads = threads;
@@ -72,6 +78,15 @@ final class ClientCall<R> {
     this.request = request;
     this.deadline = new CallDeadline(threads.time(), settings.timeout(), settings.attemptTimeout());
     this.outcome = new CallOutcome<>(request, route, deadline, writer != null);
+  }
+
+  boolean isOfSession() {
+    return isOfSession;
+  }
+
+  /// Whether a response shows that the cluster has a leader.
+  boolean needsLeader() {
+    return request.isWrite() || request.kind() == AskProtocol.Kind.LEASE_KEEP_ALIVE;
   }
 
   /// Starts the timeout. The request is sent after [#begin] or [#beginAfterWait].
@@ -189,7 +204,7 @@ final class ClientCall<R> {
 
   private void approach(MemberConnection connection) {
     proceed(
-        connection.ready(),
+        unlessHung(connection, connection.ready(), false),
         open -> {
           if (open) {
             send(connection);
@@ -205,7 +220,53 @@ final class ClientCall<R> {
     if (outcome.enterSent(connection)) {
       observed.sent();
       boolean isRenewal = request.kind() == AskProtocol.Kind.LEASE_KEEP_ALIVE;
-      proceed(isRenewal ? renew(connection) : ask(connection), Runnable::run);
+      proceed(
+          isRenewal
+              ? renew(connection)
+              : unlessHung(connection, ask(connection), () -> hung(connection)),
+          Runnable::run);
+    }
+  }
+
+  /// Completes as a step does, or with `instead` if the member hangs.
+  private <T> CompletionStage<T> unlessHung(
+      MemberConnection connection, CompletionStage<T> step, T instead) {
+    if (!isOfSession || !route.hasOthers()) {
+      return step;
+    }
+    var first = step.toCompletableFuture().copy();
+    checkForHang(connection, first, instead);
+    return first;
+  }
+
+  /// A wait and a check take half of `knock-timeout`, which leaves a `tryLock` the other half.
+  private <T> void checkForHang(
+      MemberConnection connection, CompletableFuture<T> first, T instead) {
+    if (first.isDone() || outcome.isOver()) {
+      return;
+    }
+    var patience = settings.knockTimeout().dividedBy(4);
+    Runnable check =
+        () ->
+            proceed(
+                route.hangs(connection, patience),
+                hangs -> {
+                  if (hangs) {
+                    first.complete(instead);
+                  } else {
+                    checkForHang(connection, first, instead);
+                  }
+                });
+    var timer = threads.after(patience, check);
+    first.thenRun(timer::cancel);
+  }
+
+  private void hung(MemberConnection connection) {
+    if (isRetryable()) {
+      unanswered(connection);
+    } else {
+      route.noAnswer(connection);
+      outcome.failAtMember(connection + " hangs", null);
     }
   }
 

@@ -9,9 +9,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import sampo.api.ask.AskProtocol;
 import sampo.api.ask.wire.WriterResponse;
+import sampo.client.recipes.NewestRevision;
+import sampo.client.recipes.ReleaseDeadline;
 import sampo.client.requests.ClientRequest;
 import sampo.client.requests.ClientWriter;
 import sampo.client.requests.HistoryChanges;
@@ -37,13 +40,10 @@ final class ClientCalls implements AutoCloseable {
     }
   }
 
-  /// The limit does not concern watches, which wait most of the time, renewals of leases, without
-  /// which a busy application would lose its locks, and the registration that writes wait for.
+  /// The limit does not concern watches, which wait most of the time, and renewals of leases,
+  /// without which a busy application would lose its locks.
   private static final Set<AskProtocol.Kind> UNLIMITED =
-      Set.of(
-          AskProtocol.Kind.WATCH,
-          AskProtocol.Kind.LEASE_KEEP_ALIVE,
-          AskProtocol.Kind.REGISTER_WRITER);
+      Set.of(AskProtocol.Kind.WATCH, AskProtocol.Kind.LEASE_KEEP_ALIVE);
 
   private final ClientThreads threads;
   private final Route route;
@@ -57,7 +57,15 @@ final class ClientCalls implements AutoCloseable {
   private final Set<Runnable> atClose = ConcurrentHashMap.newKeySet();
   private final List<RequestObserver> observers = new CopyOnWriteArrayList<>();
   private final @Nullable ClientWriter writer;
+  private final Set<Supplier<CompletableFuture<Void>>> beforeClose = ConcurrentHashMap.newKeySet();
+  private final ReleaseDeadline releaseDeadline = new ReleaseDeadline();
+  private final NewestRevision newestRevision;
+
+  /// The application has closed the client. Only its sessions may still send requests.
   private volatile boolean closed;
+
+  /// Not even they may.
+  private volatile boolean ended;
 
   /// @param route leads to any member
   ClientCalls(ClientHost host, ClientSettings settings, Route route) {
@@ -66,6 +74,7 @@ final class ClientCalls implements AutoCloseable {
     this.route = route;
     this.history =
         new HistoryChanges(threads.time(), config.getBoolean("sampo.client.check-cluster-id"));
+    this.newestRevision = new NewestRevision(threads.time());
     this.recipes = RecipeSettings.of(config);
     this.updates = new KeyUpdates(recipes.combineUpdates());
     this.limit =
@@ -78,10 +87,11 @@ final class ClientCalls implements AutoCloseable {
     this.maxBytes = settings.endpoints().isEmpty() ? WithPekko.maxPayload(host) : Integer.MAX_VALUE;
   }
 
-  /// Ends a little before the write that waits for it, which then fails for the same reason.
+  /// Ends a little before the write that waits for it, which then fails for the same reason. That
+  /// write may be a session's, and has had its turn already.
   private CompletionStage<Long> register(ClientSettings settings, Route route) {
     var timeout = settings.timeout().multipliedBy(9).dividedBy(10);
-    return start(settings.withTimeout(timeout), route, ClientRequest.registration())
+    return startOwn(settings.withTimeout(timeout), route, ClientRequest.registration(), false, true)
         .thenApply(WriterResponse::getWriter);
   }
 
@@ -103,7 +113,7 @@ final class ClientCalls implements AutoCloseable {
   <R> CompletionStage<R> startFor(ClientSettings settings, Route route, ClientRequest<R> request) {
     var observed = ObservedRequest.ofApplication(request.kind().name(), observers, threads.time());
     var heard = new CompletableFuture<R>();
-    start(settings, route, request, observed, isLimited(request))
+    start(settings, route, request, observed, isLimited(request), false)
         .whenComplete((response, failure) ->
             threads
                 .callbacks()
@@ -114,16 +124,25 @@ final class ClientCalls implements AutoCloseable {
     return heard;
   }
 
-  /// Starts a request of the client itself, for a watch or a session. Its stage runs on the threads
-  /// of the client.
+  /// Starts a request of the client itself, as for a watch. Its stage runs on the threads of the
+  /// client.
   <R> CompletionStage<R> start(ClientSettings settings, Route route, ClientRequest<R> request) {
-    return startOwn(settings, route, request, isLimited(request));
+    return startOwn(settings, route, request, isLimited(request), false);
   }
 
   /// As [#start], for a rare request that must not wait for those of a busy application.
   <R> CompletionStage<R> startWithoutWait(
       ClientSettings settings, Route route, ClientRequest<R> request) {
-    return startOwn(settings, route, request, false);
+    return startOwn(settings, route, request, false, false);
+  }
+
+  /// As [#start], for a session. It retries its writes, so they leave a member that hangs; and it
+  /// may outlive [#closeExceptSessions].
+  ///
+  /// @param waits whether the request waits for its turn
+  <R> CompletionStage<R> startForSession(
+      ClientSettings settings, Route route, ClientRequest<R> request, boolean waits) {
+    return startOwn(settings, route, request, waits, true);
   }
 
   private static boolean isLimited(ClientRequest<?> request) {
@@ -131,11 +150,15 @@ final class ClientCalls implements AutoCloseable {
   }
 
   private <R> CompletionStage<R> startOwn(
-      ClientSettings settings, Route route, ClientRequest<R> request, boolean isLimited) {
+      ClientSettings settings,
+      Route route,
+      ClientRequest<R> request,
+      boolean isLimited,
+      boolean isOfSession) {
     var observed =
         ObservedRequest.ofClient(
             request.kind().name(), observers, threads.time(), threads.callbacks());
-    var answer = start(settings, route, request, observed, isLimited);
+    var answer = start(settings, route, request, observed, isLimited, isOfSession);
     answer.whenComplete((response, failure) -> observed.endSoon(failure, threads.callbacks()));
     return answer;
   }
@@ -145,8 +168,9 @@ final class ClientCalls implements AutoCloseable {
       Route route,
       ClientRequest<R> request,
       ObservedRequest observed,
-      boolean isLimited) {
-    if (closed) {
+      boolean isLimited,
+      boolean isOfSession) {
+    if (isClosedFor(isOfSession)) {
       return CompletableFuture.failedFuture(new ClientException.Closed());
     }
     if (request.bytes().size() > maxBytes) {
@@ -158,7 +182,8 @@ final class ClientCalls implements AutoCloseable {
                   + " of the client, below sampo.client)"));
     }
     var numbering = request.isWrite() ? writer : null;
-    var call = new ClientCall<>(threads, settings, route, request, numbering, observed);
+    var call =
+        new ClientCall<>(threads, settings, route, request, numbering, observed, isOfSession);
     var examination = history.examination(request);
     if (!isLimited) {
       return start(call, examination, null);
@@ -171,7 +196,7 @@ final class ClientCalls implements AutoCloseable {
 
   /// The requests that [#close] ends must not make way for others.
   private void beginAfterWait(ClientCall<?> call) {
-    if (closed) {
+    if (isClosedFor(call.isOfSession())) {
       call.close();
     } else {
       call.beginAfterWait();
@@ -195,11 +220,14 @@ final class ClientCalls implements AutoCloseable {
           }
           if (failure == null) {
             examination.accept(response);
+            if (call.needsLeader()) {
+              releaseDeadline.reset();
+            }
           }
           ClientThreads.complete(heard, response, failure);
           limit.startWaiting();
         });
-    if (closed) {
+    if (isClosedFor(call.isOfSession())) {
       call.close();
     } else if (place == null || !place.waits()) {
       call.begin();
@@ -220,11 +248,38 @@ final class ClientCalls implements AutoCloseable {
     return recipes;
   }
 
+  ReleaseDeadline releaseDeadline() {
+    return releaseDeadline;
+  }
+
+  NewestRevision newestRevision() {
+    return newestRevision;
+  }
+
+  /// Whether the client is closed for the application.
   boolean isClosed() {
     return closed;
   }
 
-  /// Runs a step when the client is closed, or now if it is. The step may run twice.
+  /// Whether it is closed for its sessions too.
+  boolean hasEnded() {
+    return ended;
+  }
+
+  private boolean isClosedFor(boolean isOfSession) {
+    return isOfSession ? ended : closed;
+  }
+
+  /// Asks a session before the client is closed.
+  ///
+  /// @param session returns a stage that completes when it needs the client no more
+  /// @return makes the client forget the session
+  Runnable beforeClose(Supplier<CompletableFuture<Void>> session) {
+    beforeClose.add(session);
+    return () -> beforeClose.remove(session);
+  }
+
+  /// Runs a step when the client is closed, or now if it is. The step may run several times.
   ///
   /// @return makes the client forget the step
   Runnable atClose(Runnable step) {
@@ -235,9 +290,24 @@ final class ClientCalls implements AutoCloseable {
     return () -> atClose.remove(step);
   }
 
+  /// Ends all but the sessions in which threads hold locks.
+  ///
+  /// @return completes when those have ended too; [#close] must follow
+  CompletableFuture<Void> closeExceptSessions() {
+    closed = true;
+    var sessions = beforeClose.stream().map(Supplier::get).toArray(CompletableFuture<?>[]::new);
+    var over = CompletableFuture.allOf(sessions);
+    if (!over.isDone()) {
+      atClose.forEach(Runnable::run);
+      calls.stream().filter(call -> !call.isOfSession()).forEach(ClientCall::close);
+    }
+    return over;
+  }
+
   @Override
   public void close() {
     closed = true;
+    ended = true;
     atClose.forEach(Runnable::run);
     calls.forEach(ClientCall::close);
     route.close();

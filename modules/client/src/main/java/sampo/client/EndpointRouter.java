@@ -1,5 +1,6 @@
 package sampo.client;
 
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -7,6 +8,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +20,7 @@ import sampo.client.transport.GrpcWatches;
 import sampo.client.transport.MemberConnection;
 import sampo.config.InvalidSettings;
 import sampo.etcd.etcdserverpb.Member;
+import sampo.tls.ClientContext;
 
 /// Sends the requests of a client to the first endpoint that is reachable, over gRPC. Thread-safe.
 ///
@@ -28,14 +31,18 @@ final class EndpointRouter implements Route {
   private final Map<GrpcMember, MemberConnection> connections = new LinkedHashMap<>();
   private final GrpcWatches watches = new GrpcWatches();
   private final ClientLogin login;
+  private final ClientThreads threads;
 
+  /// @param tls replaces the PEM files of the settings; null for those
   /// @throws sampo.tls.InvalidTls if a PEM file cannot be used
   /// @throws InvalidSettings if there are PEM files, and no endpoint has TLS
-  EndpointRouter(ClientThreads threads, ClientSettings settings) {
+  EndpointRouter(ClientThreads threads, ClientSettings settings, @Nullable ClientContext tls) {
+    this.threads = threads;
+    Supplier<ClientContext> context = tls == null ? settings.endpoints()::files : () -> tls;
     refuseUnusedFiles(settings.endpoints());
     this.login = settings.login(threads.time());
     for (var url : settings.endpoints().urls()) {
-      var member = new GrpcMember(url, settings.endpoints()::files, threads, watches);
+      var member = new GrpcMember(url, context, threads, watches);
       member.atLostConnection(login::connectionLost);
       connections.put(
           member, new MemberConnection(member, settings.knockTimeout(), login, threads.time()));
@@ -85,6 +92,31 @@ final class EndpointRouter implements Route {
         .thenRun(() ->
             found.complete(connections.values().stream().anyMatch(MemberConnection::isReachable)));
     return found;
+  }
+
+  @Override
+  public boolean hasOthers() {
+    return connections.size() > 1;
+  }
+
+  @Override
+  public CompletionStage<Boolean> hangs(MemberConnection connection, Duration patience) {
+    var own = connection.check().toCompletableFuture();
+    var others =
+        connections.entrySet().stream()
+            .filter(entry -> entry.getValue() != connection && !entry.getKey().isLearner())
+            .map(entry -> entry.getValue().check().toCompletableFuture())
+            .toList();
+    return threads
+        .pause(patience)
+        .thenApply(passed -> {
+          boolean hangs =
+              !own.getNow(false) && others.stream().anyMatch(other -> other.getNow(false));
+          if (hangs) {
+            connection.markUnreachable("did not answer within " + patience.toMillis() + " ms");
+          }
+          return hangs;
+        });
   }
 
   @Override

@@ -9,11 +9,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import sampo.client.recipes.LockQueue;
+import sampo.client.requests.ClientRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.RangeResponse;
 import sampo.etcd.etcdserverpb.RequestOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
-import sampo.etcd.etcdserverpb.WatchCreateRequest;
 
 /// Tells the owners of a session's locks when somebody has deleted their keys. Thread-safe.
 ///
@@ -60,12 +61,7 @@ final class HeldKeys {
     if (!owner.isHeld()) {
       return;
     }
-    var deletion =
-        WatchCreateRequest.newBuilder()
-            .setKey(owner.key())
-            .setStartRevision(seen + 1)
-            .addFilters(WatchCreateRequest.FilterType.NOPUT);
-    var change = client.awaitChange(deletion.build());
+    var change = client.awaitChange(LockQueue.deletionOf(owner.key(), seen));
     owner.gone().thenRun(() -> change.cancel(false));
     change
         .thenCompose(update -> changed(owner, update))
@@ -83,7 +79,7 @@ final class HeldKeys {
       return CompletableFuture.completedStage(null);
     }
     return client
-        .get(read(owner))
+        .sendNow(ClientRequest.of(read(owner)))
         .thenAccept(found -> {
           examine(owner, found);
           watch(owner, found.getHeader().getRevision());
@@ -132,7 +128,7 @@ final class HeldKeys {
     var reads = TxnRequest.newBuilder();
     owners.forEach(owner -> reads.addSuccess(RequestOp.newBuilder().setRequestRange(read(owner))));
     return client
-        .txn(reads.build())
+        .sendNow(ClientRequest.of(reads.build()))
         .thenAccept(found -> {
           for (int i = 0; i < owners.size(); i++) {
             examine(owners.get(i), found.getResponses(i).getResponseRange());

@@ -3,7 +3,9 @@ package sampo.client;
 import com.google.protobuf.ByteString;
 import java.util.concurrent.CompletionStage;
 
-/// A lock that a [Session] has got. Thread-safe.
+/// A lock that belongs to no thread, for code that must not block. Thread-safe.
+///
+/// Other code takes a [sampo.coordination.FencedLock].
 public final class HeldLock implements AutoCloseable {
 
   private final SampoClient client;
@@ -16,7 +18,7 @@ public final class HeldLock implements AutoCloseable {
 
   /// The revision at which the key of the lock was created. Each owner has a higher one than all
   /// owners before it. Send it with each request to the protected resource, which must refuse a
-  /// lower token than the highest it has seen.
+  /// lower token than the highest it has seen. It is [sampo.coordination.Fence#token].
   public long fencingToken() {
     return place.revision();
   }
@@ -38,14 +40,14 @@ public final class HeldLock implements AutoCloseable {
   /// a release. The owner must then stop its work: the lock does not come back, also not in a
   /// [RenewingSession].
   public CompletionStage<Void> lost() {
-    return client.deliver(place.lost());
+    return client.signal(place.lost());
   }
 
   /// Releases the lock (`Unlock` in etcd). A second call has no effect.
   ///
   /// @return completes when the lock is free. While no member is reachable, the client goes on
   ///   trying; the stage fails if the session ends before that, and then the lock becomes free with
-  ///   the lease.
+  ///   the lease. It also fails if the members reject the release; the client retries that too.
   public CompletionStage<Void> release() {
     return client.deliver(place.release());
   }

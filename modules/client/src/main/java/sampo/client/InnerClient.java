@@ -3,10 +3,12 @@ package sampo.client;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import sampo.client.recipes.LeaseKeeper;
+import sampo.client.recipes.ReleaseDeadline;
 import sampo.client.requests.ClientRequest;
 import sampo.client.requests.HistoryChanges;
 import sampo.client.requests.Route;
@@ -41,17 +43,19 @@ record InnerClient(
   /// The members that a renewal can try within its timeout.
   private static final int ATTEMPTS = 3;
 
-  /// The longest delay of one timer. Pekko's scheduler rejects those above 2^31 ticks.
-  private static final Duration LONGEST_TIMER = Duration.ofDays(1);
-
   private static final Duration BACKOFF = Duration.ofSeconds(1);
 
   CompletionStage<RangeResponse> get(RangeRequest request) {
-    return calls.start(settings, route, ClientRequest.of(request));
+    return calls.startForSession(settings, route, ClientRequest.of(request), true);
   }
 
   CompletionStage<TxnResponse> txn(TxnRequest request) {
-    return calls.start(settings, route, ClientRequest.of(request));
+    return calls.startForSession(settings, route, ClientRequest.of(request), true);
+  }
+
+  /// Sends a rare request of a session, which does not wait for those of a busy application.
+  <R> CompletionStage<R> sendNow(ClientRequest<R> request) {
+    return calls.startForSession(settings, route, request, false);
   }
 
   static ClientRequest<LeaseGrantResponse> grant(Duration ttl) {
@@ -65,9 +69,12 @@ record InnerClient(
   /// @return fails as a write does, and with [ClientException.SessionEnded] if the answer came too
   ///   late
   CompletionStage<LeaseKeeper> openLease(Duration ttl) {
+    if (calls.isClosed()) {
+      return CompletableFuture.failedFuture(new ClientException.Closed());
+    }
     long sent = nanoTime();
     return calls
-        .start(settings, route, grant(ttl))
+        .startForSession(settings, route, grant(ttl), true)
         .thenApply(lease -> {
           var granted = Duration.ofSeconds(lease.getTTL());
           var keeper = new LeaseKeeper(lease.getID(), sent, granted, this);
@@ -82,8 +89,11 @@ record InnerClient(
   /// Ends a lease. For one that has ended already, the response is empty.
   CompletionStage<LeaseRevokeResponse> revoke(long lease) {
     return calls
-        .start(
-            settings, route, ClientRequest.of(LeaseRevokeRequest.newBuilder().setID(lease).build()))
+        .startForSession(
+            settings,
+            route,
+            ClientRequest.of(LeaseRevokeRequest.newBuilder().setID(lease).build()),
+            true)
         .exceptionallyCompose(failure ->
             isLeaseGone(failure)
                 ? CompletableFuture.completedFuture(LeaseRevokeResponse.getDefaultInstance())
@@ -98,7 +108,7 @@ record InnerClient(
 
   CompletionStage<LeaseTimeToLiveResponse> timeToLive(long lease, boolean keys) {
     var request = LeaseTimeToLiveRequest.newBuilder().setID(lease).setKeys(keys).build();
-    return calls.start(settings, route, ClientRequest.of(request));
+    return calls.startForSession(settings, route, ClientRequest.of(request), true);
   }
 
   static boolean isLeaseGone(Throwable failure) {
@@ -108,12 +118,13 @@ record InnerClient(
 
   @Override
   public CompletionStage<Duration> renew(long lease, Duration atMost) {
-    var timeout = Collections.min(List.of(atMost, LONGEST_TIMER));
+    var timeout = Collections.min(List.of(atMost, ClientThreads.LONGEST_TIMER));
     var attempt = Collections.min(List.of(settings.attemptTimeout(), timeout.dividedBy(ATTEMPTS)));
     var request = LeaseKeepAliveRequest.newBuilder().setID(lease).build();
     long seen = calls.history().seen().revision();
     return calls
-        .start(settings.withTimeouts(timeout, attempt), route, ClientRequest.of(request))
+        .startForSession(
+            settings.withTimeouts(timeout, attempt), route, ClientRequest.of(request), false)
         .thenApply(renewed -> {
           if (renewed.getHeader().getRevision() < seen) {
             checkHistory();
@@ -141,32 +152,42 @@ record InnerClient(
     countDown(delay).thenRun(task);
   }
 
-  /// Completes after a time of any length; never if the actor system ends before. Cancelling it
-  /// frees the timer.
+  /// As [ClientThreads#countDown].
   CompletableFuture<Void> countDown(Duration time) {
-    var over = new CompletableFuture<Void>();
-    countDown(time, over);
-    return over;
-  }
-
-  private void countDown(Duration time, CompletableFuture<Void> over) {
-    if (time.compareTo(Duration.ZERO) <= 0) {
-      over.complete(null);
-      return;
-    }
-    var step = Collections.min(List.of(time, LONGEST_TIMER));
-    try {
-      var timer = threads.after(step, () -> countDown(time.minus(step), over));
-      over.whenComplete((passed, cancelled) -> timer.cancel());
-    } catch (IllegalStateException systemEnded) {
-      // The end of the actor system closes the client, which ends all that waits.
-    }
+    return threads.countDown(time);
   }
 
   /// Completes with `awaited`, or after the time of a setting, or when the client's threads end.
   CompletableFuture<Void> within(Duration time, CompletionStage<?> awaited) {
     var over = threads.pause(time);
     awaited.whenComplete((value, failure) -> over.complete(null));
+    return over;
+  }
+
+  /// The longest wait for a release. The rest of the timeout is left for closing the client.
+  Duration longestRelease() {
+    return settings.timeout().multipliedBy(9).dividedBy(10);
+  }
+
+  /// Completes with a release, a resignation or a revocation, or at the [ReleaseDeadline]. The
+  /// client goes on trying after that.
+  CompletableFuture<Void> awaitRelease(CompletableFuture<?> released) {
+    if (released.isDone()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    var deadline = calls.releaseDeadline();
+    var left = deadline.begin(nanoTime(), longestRelease());
+    if (left.isZero()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    var over = threads.pause(left);
+    released.whenComplete((done, failure) -> {
+      // The response may have come before the wait began, or no request was needed.
+      if (!over.isDone() && route.next(Set.of()) != null) {
+        deadline.reset();
+      }
+      over.complete(null);
+    });
     return over;
   }
 

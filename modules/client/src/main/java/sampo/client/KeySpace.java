@@ -18,11 +18,15 @@ import sampo.client.recipes.CachedKeys;
 import sampo.client.requests.Updates;
 import sampo.coordination.PrefixCache;
 import sampo.etcd.KeyRange;
+import sampo.etcd.etcdserverpb.Compare;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
+import sampo.etcd.etcdserverpb.RequestOp;
+import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.etcd.etcdserverpb.TxnResponse;
 import sampo.etcd.mvccpb.Event;
 import sampo.etcd.mvccpb.KeyValue;
+import sampo.util.AbsentPekko;
 
 /// All keys with a prefix, with keys and values of the application's types; see
 /// [SampoClient#keySpace].
@@ -31,7 +35,8 @@ import sampo.etcd.mvccpb.KeyValue;
 /// what another client has written.
 public final class KeySpace<K, V> {
 
-  /// An element of [#listAndWatch()].
+  /// An element of [#listAndWatch()]. To keep a copy of the keys in memory, take [#cache], whose
+  /// listeners get a [PrefixCache.Change].
   public sealed interface Change<K, V> {
 
     /// A key has this value.
@@ -55,6 +60,10 @@ public final class KeySpace<K, V> {
     /// - No member answers at present. No change is lost.
     /// - A codec cannot decode a pair. The cause is a [MalformedPair] with its key.
     record Interrupted<K, V>(RuntimeException cause) implements Change<K, V> {}
+  }
+
+  static {
+    AbsentPekko.permitReflection();
   }
 
   private final SampoClient client;
@@ -309,7 +318,7 @@ public final class KeySpace<K, V> {
   /// Lists all present keys, and then watches them, as [SampoClient#listAndWatch(String)]. The
   /// source goes on after a pair that a codec cannot decode, and names it ([Change.Interrupted]).
   public Source<Change<K, V>, NotUsed> listAndWatch() {
-    return client.listAndWatch(prefix).mapConcat(this::changes);
+    return WithPekko.changes(client.listAndWatch(prefix), this);
   }
 
   /// Passes the changes of [#listAndWatch()] to a callback.
@@ -347,6 +356,21 @@ public final class KeySpace<K, V> {
   RangeRequest newestRevision() {
     var key = prefix.isEmpty() ? KeyRange.ZERO_BYTE : prefix;
     return RangeRequest.newBuilder().setKey(key).setCountOnly(true).build();
+  }
+
+  /// A read that succeeds if no key has changed after a revision, and counts the keys.
+  TxnRequest unchangedSince(long revision) {
+    var all = newestRevision().toBuilder().setRangeEnd(KeyRange.endOfPrefix(prefix));
+    return TxnRequest.newBuilder()
+        .addCompare(
+            Compare.newBuilder()
+                .setKey(all.getKey())
+                .setRangeEnd(all.getRangeEnd())
+                .setTarget(Compare.CompareTarget.MOD)
+                .setResult(Compare.CompareResult.LESS)
+                .setModRevision(revision + 1))
+        .addSuccess(RequestOp.newBuilder().setRequestRange(all))
+        .build();
   }
 
   String prefix() {

@@ -6,6 +6,9 @@ import sampo.etcd.EtcdError;
 import sampo.etcd.LockRecipe;
 
 /// The leadership that a [Session] has won in an election among clients. Thread-safe.
+///
+/// It ends with its first loss. Most applications take a [sampo.coordination.LeaderLatch], which
+/// stands again.
 public final class Leadership implements AutoCloseable {
 
   private final SampoClient client;
@@ -33,7 +36,7 @@ public final class Leadership implements AutoCloseable {
 
   /// Completes when the session ends or the key is deleted while it leads, as [HeldLock#lost].
   public CompletionStage<Void> lost() {
-    return client.deliver(place.lost());
+    return client.signal(place.lost());
   }
 
   /// Changes the value of the leader (`Proclaim` in etcd).
@@ -41,7 +44,7 @@ public final class Leadership implements AutoCloseable {
   /// @return fails as a write does, and with ELECTION_NOT_LEADER if the leadership is lost
   public CompletionStage<Void> proclaim(ByteString value) {
     return client
-        .txn(LockRecipe.update(place.key(), place.revision(), value, place.lease()))
+        .txn(LockRecipe.update(place.key(), place.revision(), value, place.session().lease()))
         .thenAccept(answer -> {
           if (!answer.getSucceeded()) {
             throw EtcdError.ELECTION_NOT_LEADER.exception();

@@ -5,100 +5,84 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import sampo.client.recipes.LockQueue;
+import sampo.coordination.Fence;
+import sampo.etcd.etcdserverpb.RangeRequest;
+import sampo.etcd.etcdserverpb.RangeResponse;
 import sampo.util.threads.Failures;
 
-/// One call of a recipe: its time limit, and the stage of its caller. The call has one [LockWaiter]
-/// in each session that it waits in. Thread-safe.
+/// One call of a recipe, with its time limit. The call has one [LockWaiter] in each session that it
+/// waits in. Thread-safe.
 ///
 /// 1. When the caller's time is over, the call fails as soon as an older key is known. So a free
 ///    lock is granted however short that time is.
 /// 2. If no member says whether there is such a key, the call fails when the timeout of a request
-///    is over too.
-/// 3. A call that fails withdraws its key before the caller learns of the failure, unless that
-///    takes longer than one attempt of a request.
-/// 4. A caller that completes or cancels its stage has abandoned the call, and its key is
-///    withdrawn.
-///
-/// With `sampo.client.strict-lock-timeout`, steps 2 and 3 add nothing to the caller's time.
-///
-/// @param <T> the result for the caller
-final class LockCall<T> {
+///    is over too. With `sampo.client.strict-lock-timeout` it fails at the caller's time.
+/// 3. A call that fails or is cancelled withdraws its key.
+final class LockCall {
 
   private final InnerClient client;
   private final LockQueue queue;
   private final ByteString value;
   private final Duration atMost;
-  private final Function<LockWaiter, T> granted;
-  private final Function<Throwable, CompletableFuture<T>> failed;
+  private final BooleanSupplier isCallerGone;
   private final CompletableFuture<LockWaiter> outcome = new CompletableFuture<>();
-  private final CompletableFuture<T> stage = new CompletableFuture<>();
 
   private volatile @Nullable LockWaiter waiter;
-  private volatile @Nullable T result;
   private volatile @Nullable ByteString obstacle;
+  private volatile @Nullable Fence owner;
   private volatile @Nullable Throwable lastFailure;
   private volatile boolean isTimeOver;
 
   /// @param atMost the time to wait for other owners; zero if negative
-  /// @param granted makes the result of a call that has its turn
-  /// @param failed makes the result or the failure of any other call
+  /// @param isCallerGone whether the caller knows that it will not use the lock
   LockCall(
       InnerClient client,
       LockQueue queue,
       ByteString value,
       Duration atMost,
-      Function<LockWaiter, T> granted,
-      Function<Throwable, CompletableFuture<T>> failed) {
+      BooleanSupplier isCallerGone) {
     this.client = client;
     this.queue = queue;
     this.value = Objects.requireNonNull(value, "value");
     this.atMost = atMost.isNegative() ? Duration.ZERO : atMost;
-    this.granted = granted;
-    this.failed = failed;
+    this.isCallerGone = isCallerGone;
   }
 
-  /// A call for a lock or a leadership, whose result is its place.
-  static LockCall<LockWaiter> exclusive(
-      InnerClient client, String name, ByteString value, Duration atMost) {
-    return new LockCall<>(
-        client,
-        LockQueue.exclusive(name),
-        value,
-        atMost,
-        place -> place,
-        CompletableFuture::failedFuture);
+  /// A call for a lock or a leadership, whose caller uses the outcome itself.
+  static LockCall exclusive(InnerClient client, String name, ByteString value, Duration atMost) {
+    return new LockCall(client, LockQueue.exclusive(name), value, atMost, () -> false);
   }
 
   /// Starts the timers.
   ///
-  /// @return the stage for the caller
-  CompletableFuture<T> start() {
+  /// @return the outcome, which completes on a thread of the client
+  CompletableFuture<LockWaiter> start() {
     var wait = client.countDown(atMost);
     var longest = Collections.max(List.of(atMost, client.settings().timeout()));
     var limit = client.countDown(isStrict() ? atMost : longest);
     var forget = client.calls().atClose(() -> fail(new ClientException.Closed()));
     wait.thenRun(this::timeOver);
-    limit.thenRun(() -> fail(notFree(obstacle)));
+    limit.thenRun(this::expire);
     outcome.whenComplete((place, failure) -> {
       wait.cancel(false);
       limit.cancel(false);
       forget.run();
-      if (failure == null) {
-        client.threads().callbacks().execute(() -> grant(place));
-      } else {
-        withdrawAndReport(Failures.cause(failure));
+      if (failure != null) {
+        cancel();
       }
     });
-    stage.whenComplete((any, failure) -> withdrawIfAbandoned());
-    return stage;
+    return outcome;
   }
 
   /// Whether `atMost` bounds the whole call. A call without any time could never succeed then.
-  private boolean isStrict() {
+  boolean isStrict() {
     return client.calls().recipes().strictLockTimeout() && !atMost.isZero();
   }
 
@@ -110,10 +94,20 @@ final class LockCall<T> {
     return value;
   }
 
+  CompletableFuture<LockWaiter> outcome() {
+    return outcome;
+  }
+
   /// Completes when a call that has failed or was released has no place any more.
   CompletableFuture<Void> gone() {
     var place = waiter;
     return place == null ? CompletableFuture.completedFuture(null) : place.gone();
+  }
+
+  /// Whether a member has said that the call has a key.
+  boolean hasEntered() {
+    var place = waiter;
+    return place != null && place.hasEntered();
   }
 
   /// Whether the call has no outcome yet.
@@ -121,15 +115,23 @@ final class LockCall<T> {
     return !outcome.isDone();
   }
 
+  boolean isTimeOver() {
+    return isTimeOver;
+  }
+
   /// Whether the caller will never own the lock. This is true as soon as the caller can know it,
   /// which may be before the key is withdrawn.
-  boolean isInVain() {
-    if (outcome.isCompletedExceptionally()) {
-      return true;
-    }
-    var own = result;
-    return stage.isDone()
-        && (own == null || stage.isCompletedExceptionally() || stage.join() != own);
+  boolean isAbandoned() {
+    return outcome.isCompletedExceptionally() || isCallerGone.getAsBoolean();
+  }
+
+  /// The first key of the queue when the call has come to it; empty if no member has responded.
+  Optional<Fence> owner() {
+    return Optional.ofNullable(owner);
+  }
+
+  void waitsBehind(Fence first) {
+    owner = first;
   }
 
   /// Notes the place of the call in a session.
@@ -153,6 +155,45 @@ final class LockCall<T> {
     obstacle = null;
   }
 
+  /// Waits without a key until the key of an owner is gone, or the client cannot tell.
+  ///
+  /// @return never fails
+  CompletionStage<Void> awaitOwner(Fence known) {
+    return client
+        .get(RangeRequest.newBuilder().setKey(known.key()).setKeysOnly(true).build())
+        .thenCompose(found -> awaitDeletion(known, found))
+        .handle((deleted, failure) -> null);
+  }
+
+  private CompletionStage<?> awaitDeletion(Fence known, RangeResponse found) {
+    if (found.getKvsCount() > 0 && found.getKvs(0).getCreateRevision() == known.token()) {
+      waitsBehind(known);
+      waitsFor(known.key());
+      if (isOpen()) {
+        long seen = found.getHeader().getRevision();
+        var change = client.awaitChange(LockQueue.deletionOf(known.key(), seen));
+        outcome.whenComplete((place, failure) -> change.cancel(false));
+        return change;
+      }
+    }
+    return CompletableFuture.completedStage(null);
+  }
+
+  /// Sends a request until it succeeds or fails for good.
+  ///
+  /// @param request has the same effect when it runs twice
+  /// @param goesOn whether to try again after a failure that may pass
+  <R> CompletionStage<R> retried(Supplier<CompletionStage<R>> request, BooleanSupplier goesOn) {
+    return request
+        .get()
+        .exceptionallyCompose(failure -> {
+          retriesAfter(failure);
+          return ClientException.isRetryable(Failures.cause(failure)) && goesOn.getAsBoolean()
+              ? client.pause().thenCompose(passed -> retried(request, goesOn))
+              : CompletableFuture.failedStage(Failures.cause(failure));
+        });
+  }
+
   /// Notes the failure of a request that is retried.
   void retriesAfter(Throwable failure) {
     lastFailure = Failures.cause(failure);
@@ -168,12 +209,32 @@ final class LockCall<T> {
     outcome.completeExceptionally(Failures.cause(failure));
   }
 
+  /// Ends the call, and withdraws its key even if it has its turn.
+  void cancel() {
+    outcome.cancel(false);
+    var place = waiter;
+    if (place != null) {
+      place.giveUp();
+    }
+  }
+
+  /// Fails a call that is still open, whether or not a member has responded.
+  void expire() {
+    if (isOpen()) {
+      fail(notFree());
+    }
+  }
+
   private void timeOver() {
     isTimeOver = true;
     var key = obstacle;
     if (key != null) {
       fail(notFree(key));
     }
+  }
+
+  ClientException notFree() {
+    return notFree(obstacle);
   }
 
   private ClientException notFree(@Nullable ByteString key) {
@@ -192,45 +253,5 @@ final class LockCall<T> {
         "%s, or no member could grant it: %s".formatted(what, cause.getMessage()),
         ByteString.EMPTY,
         cause);
-  }
-
-  private void grant(LockWaiter place) {
-    T own = granted.apply(place);
-    result = own;
-    stage.complete(own);
-  }
-
-  private void withdrawIfAbandoned() {
-    if (isInVain()) {
-      outcome.cancel(false);
-      var place = waiter;
-      if (place != null) {
-        place.giveUp();
-      }
-    }
-  }
-
-  private void withdrawAndReport(Throwable failure) {
-    var place = waiter;
-    if (place != null) {
-      place.giveUp();
-    }
-    var withdrawn =
-        place == null || !place.hasEntered() || isStrict()
-            ? CompletableFuture.completedFuture(null)
-            : client.within(client.settings().attemptTimeout(), place.gone());
-    withdrawn.thenRunAsync(() -> report(failure), client.threads().callbacks());
-  }
-
-  private void report(Throwable failure) {
-    failed
-        .apply(failure)
-        .whenComplete((instead, reported) -> {
-          if (reported == null) {
-            stage.complete(instead);
-          } else {
-            stage.completeExceptionally(reported);
-          }
-        });
   }
 }

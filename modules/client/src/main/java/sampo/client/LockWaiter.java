@@ -1,313 +1,192 @@
 package sampo.client;
 
 import com.google.protobuf.ByteString;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import sampo.client.recipes.LockQueue;
+import sampo.client.recipes.Place;
+import sampo.client.recipes.PlaceState;
+import sampo.client.recipes.PlaceState.Event;
 import sampo.coordination.Fence;
 import sampo.etcd.LockRecipe;
-import sampo.etcd.LockRecipe.Ticket;
-import sampo.etcd.etcdserverpb.RangeRequest;
-import sampo.etcd.etcdserverpb.RangeResponse;
-import sampo.etcd.etcdserverpb.TxnResponse;
 import sampo.util.threads.Failures;
+import sampo.util.threads.Waits;
 
-/// The place of a [LockCall] in the queue of a lock or an election ([LockRecipe]). Thread-safe.
+/// The place of a [LockCall] in the queue of a lock or an election ([LockRecipe]): a state machine
+/// with the transitions of [PlaceState]. Thread-safe.
 ///
-/// 1. A transaction adds a key with the session's lease to the queue. It is retried until its
-///    outcome is known. An earlier attempt may still take effect later ([OrphanedKeys]).
-/// 2. While older keys are in the way ([LockQueue]), the client watches until one is deleted. Of
-///    the places of one session and recipe only the first watches, so that a deletion causes few
-///    requests however many callers wait.
-/// 3. The client must see its own key after that; it is gone if the lease has expired meanwhile.
-///    From its turn on, [HeldKeys] observes the key.
-/// 4. When the caller gives up or releases its place, a transaction deletes the key. This too is
-///    retried until its outcome is known, because a forgotten key blocks the queue as long as the
-///    session lives.
-///
-/// A call of the Lock service with the session's lease can have the same key. So the client keeps
-/// the rules of that service for a key that it has not created: it does not delete it when the
-/// caller gives up, writes it before the caller has its turn, and starts again if it is deleted
-/// before that.
+/// Only [#fire] changes the state, and [#begin] starts the work of each new one. [QueueWrites] has
+/// the writes of that work, and [TurnSearch] its reads.
 ///
 /// The client does this itself instead of calling etcd's Lock service: the outcome of a call that
 /// waits is unknown when its member fails, and a member does not learn that a remote caller has
 /// gone.
-final class LockWaiter {
+final class LockWaiter implements Place {
 
-  /// The progress of step 1. Its end does step 4 for a place that has begun to leave meanwhile.
-  private enum Phase {
-    NEW,
-    ENTERING,
-    ENTERED
-  }
-
-  private static final String DELETED = "its key was deleted";
-
-  private final InnerClient client;
   private final Session session;
-  private final LockCall<?> call;
+  private final LockCall call;
   private final LockQueue queue;
+  private final QueueWrites writes;
+  private final TurnSearch search;
 
   private final CompletableFuture<Void> turn = new CompletableFuture<>();
-  private final CompletableFuture<Void> deleted = new CompletableFuture<>();
-  private final CompletableFuture<Void> gone = new CompletableFuture<>();
   private final CompletableFuture<Void> lost = new CompletableFuture<>();
+  private final CompletableFuture<Void> released = new CompletableFuture<>();
+  private final CompletableFuture<Void> gone = new CompletableFuture<>();
 
-  /// The places of the session that look again when this one has had its turn.
-  private final Set<LockWaiter> followers = ConcurrentHashMap.newKeySet();
+  /// The lock of this object guards these three. Nothing else runs under it.
+  private PlaceState state = PlaceState.NEW;
 
-  /// The key; null before the first response to step 1.
-  private volatile @Nullable Ticket ticket;
+  private QueueWrites.@Nullable Entry entry;
 
-  /// The key before this one, if step 1 has found it.
-  private volatile Optional<LockQueue.Obstacle> predecessor = Optional.empty();
+  /// [PlaceState#EXPIRED] or [PlaceState#DELETED], once the place has been in that state.
+  private @Nullable PlaceState loss;
 
-  /// Whether somebody else has created the key.
-  private volatile boolean isForeign;
-
-  /// These two change only under the lock of this object.
-  private volatile Phase phase = Phase.NEW;
-
-  private volatile boolean isLeaving;
-
-  /// The reason why the owner has lost its place; null if it has not.
-  private volatile @Nullable String loss;
-
-  /// The last revision at which the key was seen.
-  private volatile long seen;
-
-  LockWaiter(Session session, LockCall<?> call, LockQueue queue) {
-    this.client = session.inner();
+  LockWaiter(Session session, LockCall call, LockQueue queue) {
     this.session = session;
     this.call = call;
     this.queue = queue;
+    this.writes = new QueueWrites(session, call, queue);
+    this.search = new TurnSearch(session, call, this);
   }
 
   /// Waits for the turn.
   ///
   /// @return if it fails, the place leaves the queue
   CompletionStage<Void> start() {
-    CompletableFuture<Void> vacant;
-    try {
-      vacant = session.queues().add(this);
-    } catch (ClientException.AlreadyInQueue rejected) {
-      return CompletableFuture.failedFuture(rejected);
+    var vacant = session.queues().add(this).orElse(null);
+    if (vacant == null) {
+      return CompletableFuture.failedFuture(
+          new ClientException.AlreadyInQueue(
+              ("this session is in the queue %s already; the callers of SampoClient.session(ttl)"
+                      + " wait for each other instead")
+                  .formatted(queue.name())));
     }
-    turn.whenComplete((had, failure) -> wakeFollowers());
+    turn.whenComplete((had, failure) -> search.end());
     call.waitsAs(this);
     vacant.thenRun(this::enter);
     return turn;
   }
 
-  private void enter() {
-    if (!session.isAlive()) {
-      sessionEnded();
-      return;
-    }
+  private void fire(Event event) {
+    PlaceState before;
+    PlaceState next;
     synchronized (this) {
-      if (isLeaving) {
+      before = state;
+      next = state.after(event).orElse(null);
+      if (next == null) {
         return;
       }
-      phase = Phase.ENTERING;
+      state = next;
+      if (loss == null && (next == PlaceState.EXPIRED || next == PlaceState.DELETED)) {
+        loss = next;
+      }
     }
-    var attempts = new AtomicInteger();
-    create(attempts, session.orphans().isSuspected(queue))
-        .whenComplete((found, failure) -> {
-          if (failure == null) {
-            // A key that a retry finds may be that of an earlier attempt.
-            entered(found, found.before() != null && attempts.get() == 1);
-          } else {
-            depart();
-            fail(failure);
-          }
-        });
+    begin(next, before);
   }
 
-  /// Also a caller that has given up must know whether its key exists.
-  ///
-  /// @param replaces whether a key that exists may be the orphan of an earlier call. That has the
-  ///   earlier call's value, and its deletion may be on the way.
-  private CompletionStage<Ticket> create(AtomicInteger attempts, boolean replaces) {
-    return retried(() -> attemptToCreate(attempts), session::isAlive)
-        .thenCompose(response -> {
-          var found = Ticket.of(queue.directory(), session.lease(), response);
-          predecessor = queue.obstacleIn(response);
-          if (!replaces || found.before() == null) {
-            return CompletableFuture.completedStage(found);
-          }
-          var deletion = LockRecipe.leave(found.key(), found.revision());
-          return retried(() -> client.txn(deletion), session::isAlive)
-              .thenCompose(done -> create(attempts, true));
-        });
-  }
-
-  private CompletionStage<TxnResponse> attemptToCreate(AtomicInteger attempts) {
-    attempts.incrementAndGet();
-    return client
-        .txn(queue.enter(session.lease(), call.value()))
-        .whenComplete((response, failure) -> {
-          if (failure != null
-              && Failures.cause(failure) instanceof ClientException.OutcomeUnknown) {
-            session.orphans().suspect(queue);
-          }
-        });
-  }
-
-  private void entered(Ticket found, boolean isOfOthers) {
-    client.calls().history().mayRead(found.key());
-    boolean hasGivenUp;
-    synchronized (this) {
-      ticket = found;
-      seen = found.header().getRevision();
-      isForeign = isOfOthers;
-      phase = Phase.ENTERED;
-      hasGivenUp = isLeaving;
-    }
-    if (hasGivenUp) {
-      withdraw();
-    } else if (found.isFirst()) {
-      take();
-    } else {
-      predecessor.ifPresentOrElse(this::await, this::look);
-    }
-  }
-
-  private void look() {
-    if (isWaiting()) {
-      proceed(queue.search(key(), revision(), this::read), this::looked);
-    }
-  }
-
-  private void looked(LockQueue.Found found) {
-    if (found instanceof LockQueue.Obstacle obstacle) {
-      await(obstacle);
-    } else if (found instanceof LockQueue.Free free && free.seen() != 0) {
-      call.waitsForNobody();
-      seen = free.seen();
-      take();
-    } else {
-      confirm();
-    }
-  }
-
-  private void await(LockQueue.Obstacle obstacle) {
-    call.waitsFor(obstacle.key());
-    if (!isWaiting()) {
-      return;
-    }
-    var ahead = session.queues().ahead(this);
-    if (ahead.isPresent()) {
-      ahead.get().wakeAtTurn(this);
-    } else {
-      var change = client.awaitChange(obstacle.deletion());
-      turn.whenComplete((had, failure) -> change.cancel(false));
-      proceed(change, changed -> look());
-    }
-  }
-
-  /// A follower that gives up is forgotten, because this place may wait for days.
-  private void wakeAtTurn(LockWaiter follower) {
-    followers.add(follower);
-    follower.turn.whenComplete((had, failure) -> followers.remove(follower));
-    if (turn.isDone()) {
-      wakeFollowers();
-    }
-  }
-
-  private void wakeFollowers() {
-    for (var follower : List.copyOf(followers)) {
-      if (followers.remove(follower)) {
-        client.threads().own().execute(follower::look);
+  private void begin(PlaceState next, PlaceState before) {
+    switch (next) {
+      case NEW, CANCELLED -> {}
+      case ENTERING -> writes.create().whenComplete(this::entered);
+      case WAITING -> proceed(search.start(entry()).thenCompose(this::claim));
+      case HELD -> turn.complete(null);
+      case EXPIRED -> tellLoss();
+      case DELETED -> {
+        if (before == PlaceState.HELD) {
+          tellLoss();
+        } else {
+          session.countLoss();
+        }
+        session.explainDeletion(this).thenRun(() -> fire(Event.FINISHED));
+      }
+      case WITHDRAWING -> writes.withdraw(entry()).whenComplete(this::deleted);
+      case RELEASING -> writes.release(entry()).whenComplete(this::deleted);
+      case GONE -> {
+        leaveSession();
+        released.complete(null);
       }
     }
   }
 
-  private void confirm() {
-    call.waitsForNobody();
-    proceed(
-        read(RangeRequest.newBuilder().setKey(key()).build()),
-        own -> {
-          if (own.getKvsCount() > 0 && own.getKvs(0).getCreateRevision() == revision()) {
-            seen = own.getHeader().getRevision();
-            take();
-          } else {
-            missed();
-          }
-        });
+  private void enter() {
+    if (session.isAlive()) {
+      fire(Event.ENTER);
+    } else {
+      sessionEnded();
+    }
   }
 
-  private void missed() {
-    if (isForeign) {
+  private void entered(QueueWrites.@Nullable Outcome outcome, @Nullable Throwable failure) {
+    if (outcome instanceof QueueWrites.Entry created) {
+      synchronized (this) {
+        entry = created;
+      }
+      fire(Event.ENTERED);
+      return;
+    }
+    fire(Event.FINISHED);
+    if (outcome instanceof QueueWrites.Taken taken) {
+      call.waitsFor(taken.key());
+    }
+    fail(failure == null ? call.notFree() : failure);
+  }
+
+  /// Takes the turn that the search has found, or begins again without the key of another call.
+  private CompletionStage<Void> claim(TurnSearch.Outcome found) {
+    if (found instanceof TurnSearch.Turn free) {
+      return writes
+          .claim(entry(), this::isWaiting)
+          .thenAccept(exists -> {
+            if (exists) {
+              take(free.seen());
+            } else {
+              keyGone();
+            }
+          });
+    }
+    keyGone();
+    return CompletableFuture.completedStage(null);
+  }
+
+  private void take(long seen) {
+    if (session.isAlive()) {
+      fire(Event.TURN);
+      session.held().add(this, seen);
+    } else {
+      fail(session.endedFailure());
+    }
+  }
+
+  private void keyGone() {
+    if (entry().isShared()) {
       enter();
     } else {
       fail(session.endedFailure());
     }
   }
 
-  private void take() {
-    if (!isForeign) {
-      complete();
-    } else if (isWaiting()) {
-      var claim = LockRecipe.claim(key(), revision());
-      proceed(
-          retried(() -> client.txn(claim), this::isWaiting),
-          claimed -> {
-            if (claimed.getSucceeded()) {
-              complete();
-            } else {
-              missed();
-            }
-          });
+  private void deleted(QueueWrites.@Nullable Deletion outcome, @Nullable Throwable failure) {
+    if (outcome == QueueWrites.Deletion.MISSING && session.isAlive()) {
+      fire(Event.KEY_MISSING);
+      return;
     }
-  }
-
-  private void complete() {
-    if (!session.isAlive()) {
-      fail(session.endedFailure());
-    } else {
-      session.held().add(this, seen);
-      turn.complete(null);
+    if (failure != null) {
+      leaveSession();
+      released.completeExceptionally(Failures.cause(failure));
     }
+    fire(Event.FINISHED);
   }
 
-  private CompletionStage<RangeResponse> read(RangeRequest request) {
-    return retried(() -> client.get(request), this::isWaiting);
-  }
-
-  private <R> CompletionStage<R> retried(
-      Supplier<CompletionStage<R>> request, BooleanSupplier goesOn) {
-    return Retries.of(
-        () ->
-            request
-                .get()
-                .whenComplete((response, failure) -> {
-                  if (failure != null) {
-                    call.retriesAfter(failure);
-                  }
-                }),
-        client::pause,
-        goesOn);
-  }
-
-  private <R> void proceed(CompletionStage<R> step, Consumer<R> next) {
-    step.thenAccept(next)
-        .whenComplete((done, failure) -> {
-          if (failure != null) {
-            fail(failure);
-          }
-        });
+  private void proceed(CompletionStage<?> step) {
+    step.whenComplete((done, failure) -> {
+      if (failure != null) {
+        fail(failure);
+      }
+    });
   }
 
   private void fail(Throwable failure) {
@@ -316,99 +195,137 @@ final class LockWaiter {
       session.expire();
     }
     if (turn.completeExceptionally(session.isAlive() ? cause : session.endedFailure())) {
-      giveUp();
+      fire(Event.GIVE_UP);
     }
   }
 
-  /// Ends the wait, or tells the owner of its loss. The key goes with the lease: the owner has the
-  /// time until then to stop its work.
-  void sessionEnded() {
-    depart();
-    if (turn.completeExceptionally(session.endedFailure())) {
-      giveUp();
-    } else {
-      noteEndOfSession();
-    }
-  }
-
-  private void noteEndOfSession() {
-    if (!session.isAlive()) {
-      lose("its session has ended, because " + session.endReason());
-    }
-  }
-
-  /// Tells the owner that somebody has deleted its key. The place stays until that is logged.
-  void keyDeleted() {
-    if (session.isAlive() && lose(DELETED)) {
-      session.explainDeletion(this).thenRun(this::depart);
-    }
-  }
-
-  /// @return false if the owner has released or lost its place before
-  private boolean lose(String reason) {
-    synchronized (this) {
-      if (isLeaving || loss != null) {
-        return false;
-      }
-      loss = reason;
-    }
+  private void tellLoss() {
+    session.countLoss();
     lost.complete(null);
-    return true;
   }
 
-  /// The reason why the owner has lost its place. A release may find one too.
-  Optional<String> loss() {
-    noteEndOfSession();
+  private void leaveSession() {
+    session.queues().remove(this);
+    gone.complete(null);
+  }
+
+  /// Ends the wait, or tells the owner of its loss.
+  void sessionEnded() {
+    leaveSession();
+    fire(turn.completeExceptionally(session.endedFailure()) ? Event.GIVE_UP : Event.SESSION_ENDED);
+  }
+
+  /// The clock can end a session before its timer does.
+  private void checkSession() {
+    if (!session.isAlive()) {
+      fire(Event.SESSION_ENDED);
+    }
+  }
+
+  /// Tells the owner that somebody has deleted its key.
+  void keyDeleted() {
+    if (session.isAlive()) {
+      fire(Event.KEY_DELETED);
+    }
+  }
+
+  /// Leaves the queue for a caller that will never use the lock. A second call has no effect.
+  void giveUp() {
+    fire(Event.GIVE_UP);
+    turn.cancel(false);
+  }
+
+  /// Leaves the queue for an owner. A second call has no effect.
+  ///
+  /// @return completes when the key is deleted; fails if a member rejects that, or the session ends
+  ///   before a member responds
+  CompletionStage<Void> release() {
+    checkSession();
+    fire(Event.RELEASE);
+    return released.minimalCompletionStage();
+  }
+
+  /// Releases the place, and blocks as [InnerClient#awaitRelease] says.
+  void close() {
+    var unused = release();
+    Waits.uninterruptibly(session.inner().awaitRelease(gone));
+  }
+
+  @Override
+  public Optional<String> loss() {
+    checkSession();
+    return lossState()
+        .map(how ->
+            how == PlaceState.DELETED
+                ? "its key was deleted"
+                : "its session has ended, because " + session.endReason());
+  }
+
+  private synchronized Optional<PlaceState> lossState() {
     return Optional.ofNullable(loss);
   }
 
+  private synchronized PlaceState state() {
+    return state;
+  }
+
+  private synchronized QueueWrites.Entry entry() {
+    return Objects.requireNonNull(entry, "the place has no key yet");
+  }
+
+  synchronized boolean hasEntered() {
+    return entry != null;
+  }
+
   /// Whether the place has had its turn, and was not released before its loss.
-  boolean ownsOrHasLost() {
-    return loss != null || (turn.isDone() && !isLeaving);
+  synchronized boolean ownsOrHasLost() {
+    return state == PlaceState.HELD || loss != null;
   }
 
-  private boolean isWaiting() {
-    return !turn.isDone() && session.isAlive();
+  /// Whether the session lives, and the key waits for its turn.
+  boolean isWaiting() {
+    return state() == PlaceState.WAITING && session.isAlive();
   }
 
-  /// Whether this place has an older key than another, and waits for its turn.
-  boolean waitsAhead(LockWaiter other) {
-    return phase == Phase.ENTERED && !turn.isDone() && revision() < other.revision();
-  }
-
-  LockQueue queue() {
-    return queue;
-  }
-
-  boolean hasEntered() {
-    return ticket != null;
-  }
-
-  ByteString key() {
-    return Objects.requireNonNull(ticket).key();
-  }
-
-  /// The create revision of the key.
-  long revision() {
-    return Objects.requireNonNull(ticket).revision();
-  }
-
-  Fence fence() {
-    return new Fence(key(), revision());
-  }
-
-  long lease() {
-    return session.lease();
+  @Override
+  public boolean waitsAhead(Place other) {
+    return state() == PlaceState.WAITING && revision() < other.revision();
   }
 
   /// Whether the session lives, and the owner has neither released nor lost its place.
   boolean isHeld() {
-    return !isLeaving && loss == null && session.isAlive();
+    return state() == PlaceState.HELD && session.isAlive();
   }
 
-  /// Whether the key is being deleted, or will be.
-  boolean isLeaving() {
-    return isLeaving || loss != null || call.isInVain();
+  @Override
+  public boolean isLeaving() {
+    return state().isLeaving() || call.isAbandoned();
+  }
+
+  @Override
+  public LockQueue queue() {
+    return queue;
+  }
+
+  TurnSearch search() {
+    return search;
+  }
+
+  Session session() {
+    return session;
+  }
+
+  Fence fence() {
+    return entry().fence();
+  }
+
+  ByteString key() {
+    return fence().key();
+  }
+
+  @Override
+  public long revision() {
+    return fence().token();
   }
 
   /// Completes when the owner loses its place before it has released it.
@@ -416,97 +333,8 @@ final class LockWaiter {
     return lost;
   }
 
-  /// Completes when the client has done all that it can to delete the key. It never fails.
-  CompletableFuture<Void> gone() {
+  @Override
+  public CompletableFuture<Void> gone() {
     return gone;
-  }
-
-  /// Leaves the queue for an owner. A second call has no effect.
-  ///
-  /// @return completes when the key is deleted; fails if the session ends before a member says so
-  CompletionStage<Void> release() {
-    boolean isFirst;
-    // If the session has expired unnoticed, the owner learns of the loss.
-    noteEndOfSession();
-    synchronized (this) {
-      isFirst = !isLeaving;
-      isLeaving = true;
-    }
-    if (isFirst && DELETED.equals(loss)) {
-      deleted.complete(null);
-    } else if (isFirst) {
-      var mayBeDeleted = new AtomicBoolean();
-      delete(() -> attemptToRelease(mayBeDeleted));
-    }
-    return deleted.minimalCompletionStage();
-  }
-
-  /// A missing key is a loss, unless an earlier attempt may have deleted it.
-  private CompletionStage<Void> attemptToRelease(AtomicBoolean mayBeDeleted) {
-    return client
-        .txn(LockRecipe.leave(key(), revision()))
-        .whenComplete((response, failure) -> {
-          if (failure != null && Retries.mayBeApplied(Failures.cause(failure))) {
-            mayBeDeleted.set(true);
-          }
-        })
-        .thenCompose(response -> {
-          if (response.getSucceeded() || mayBeDeleted.get() || !session.isAlive()) {
-            return CompletableFuture.completedStage(null);
-          }
-          loss = DELETED;
-          return session.explainDeletion(this);
-        });
-  }
-
-  /// Releases the place, and blocks until it is [#gone], at most for the timeout of a request.
-  void close() {
-    var unused = release();
-    client.within(client.settings().timeout(), gone).join();
-  }
-
-  /// Leaves the queue for a caller that has not got its turn. A second call has no effect.
-  void giveUp() {
-    Phase reached;
-    synchronized (this) {
-      if (isLeaving) {
-        return;
-      }
-      isLeaving = true;
-      reached = phase;
-    }
-    turn.cancel(false);
-    if (reached == Phase.NEW) {
-      depart();
-    } else if (reached == Phase.ENTERED) {
-      withdraw();
-    }
-  }
-
-  /// The key stays if another call has created or claimed it.
-  private void withdraw() {
-    if (isForeign) {
-      depart();
-    } else {
-      delete(() -> client.txn(LockRecipe.withdraw(key(), revision(), 1)));
-    }
-  }
-
-  private <R> void delete(Supplier<CompletionStage<R>> deletion) {
-    retried(deletion, session::isAlive)
-        .whenComplete((done, failure) -> {
-          depart();
-          if (failure == null) {
-            deleted.complete(null);
-          } else {
-            session.replaced().thenCompose(opened -> deletion.get());
-            deleted.completeExceptionally(Failures.cause(failure));
-          }
-        });
-  }
-
-  private void depart() {
-    session.queues().remove(this);
-    gone.complete(null);
   }
 }

@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import sampo.client.recipes.LeaseKeeper;
 import sampo.client.recipes.LockQueue;
+import sampo.client.recipes.SessionQueues;
 import sampo.etcd.LockRecipe;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.RangeResponse;
@@ -31,11 +32,11 @@ final class OrphanedKeys {
 
   private final InnerClient client;
   private final LeaseKeeper lease;
-  private final SessionQueues queues;
+  private final SessionQueues<LockWaiter> queues;
   private final Map<ByteString, LockQueue> suspected = new ConcurrentHashMap<>();
   private final AtomicBoolean isStarted = new AtomicBoolean();
 
-  OrphanedKeys(InnerClient client, LeaseKeeper lease, SessionQueues queues) {
+  OrphanedKeys(InnerClient client, LeaseKeeper lease, SessionQueues<LockWaiter> queues) {
     this.client = client;
     this.lease = lease;
     this.queues = queues;

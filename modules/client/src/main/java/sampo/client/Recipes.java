@@ -7,10 +7,15 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import sampo.client.recipes.LockQueue;
+import sampo.util.threads.Failures;
 
-/// The locks, semaphores and elections of a [Session] or a [RenewingSession]. Thread-safe.
+/// The locks, semaphores and elections of a [Session] or a [RenewingSession], for code that must
+/// not block. Thread-safe. Other code takes [RenewingSession#reentrantLock] and
+/// [RenewingSession#leaderLatch(String, String)].
 ///
+/// - Each method returns a stage, and the lock is held only when that has completed.
 /// - Calls are granted in the order of their arrival at the members.
 /// - Recipes on one name exclude each other. Only readers share a name, and the owners of a
 ///   semaphore with the same number of places.
@@ -38,8 +43,13 @@ public abstract sealed class Recipes permits Session, RenewingSession {
     this.inner = inner;
   }
 
+  /// Starts the timers of a call, and returns its outcome.
+  CompletableFuture<LockWaiter> start(LockCall call) {
+    return call.start();
+  }
+
   /// Gives a call a place in its queue, and in the end its outcome.
-  abstract void enqueue(LockCall<?> call);
+  abstract void enqueue(LockCall call);
 
   final SampoClient client() {
     return client;
@@ -154,9 +164,87 @@ public abstract sealed class Recipes permits Session, RenewingSession {
       Duration atMost,
       Function<LockWaiter, T> granted,
       Function<Throwable, CompletableFuture<T>> failed) {
-    var call = new LockCall<>(inner, queue, value, atMost, granted, failed);
-    var stage = call.start();
+    var caller = new CallerStage<>(inner, granted, failed);
+    var call = new LockCall(inner, queue, value, atMost, caller::isAbandoned);
+    var stage = caller.deliver(call, start(call));
     enqueue(call);
     return stage;
+  }
+
+  /// The stage that an application gets for a [LockCall]. Thread-safe.
+  ///
+  /// - A call that fails withdraws its key before the caller learns of the failure, unless that
+  ///   takes longer than one attempt of a request, or `sampo.client.strict-lock-timeout` is on.
+  /// - A caller that completes or cancels the stage has abandoned the call, and its key is
+  ///   withdrawn.
+  ///
+  /// @param <T> the result for the caller
+  private static final class CallerStage<T> {
+
+    private final InnerClient client;
+    private final Function<LockWaiter, T> granted;
+    private final Function<Throwable, CompletableFuture<T>> failed;
+    private final CompletableFuture<T> stage = new CompletableFuture<>();
+    private volatile @Nullable T result;
+
+    /// @param granted makes the result of a call that has its turn
+    /// @param failed makes the result or the failure of any other call
+    CallerStage(
+        InnerClient client,
+        Function<LockWaiter, T> granted,
+        Function<Throwable, CompletableFuture<T>> failed) {
+      this.client = client;
+      this.granted = granted;
+      this.failed = failed;
+    }
+
+    /// The stage, which the outcome of a call completes on the threads for callbacks.
+    CompletableFuture<T> deliver(LockCall call, CompletableFuture<LockWaiter> outcome) {
+      outcome.whenComplete((place, failure) -> {
+        if (failure == null) {
+          client.threads().callbacks().execute(() -> grant(place));
+        } else {
+          withdraw(call)
+              .thenRunAsync(() -> report(Failures.cause(failure)), client.threads().callbacks());
+        }
+      });
+      stage.whenComplete((any, failure) -> {
+        if (isAbandoned()) {
+          call.cancel();
+        }
+      });
+      return stage;
+    }
+
+    /// Whether the stage has ended with anything but the lock.
+    boolean isAbandoned() {
+      return stage.isDone()
+          && (stage.isCompletedExceptionally() || result == null || stage.join() != result);
+    }
+
+    private void grant(LockWaiter place) {
+      T own = granted.apply(place);
+      result = own;
+      stage.complete(own);
+    }
+
+    private CompletableFuture<Void> withdraw(LockCall call) {
+      call.cancel();
+      return !call.hasEntered() || call.isStrict()
+          ? CompletableFuture.completedFuture(null)
+          : client.within(client.settings().attemptTimeout(), call.gone());
+    }
+
+    private void report(Throwable failure) {
+      failed
+          .apply(failure)
+          .whenComplete((instead, reported) -> {
+            if (reported == null) {
+              stage.complete(instead);
+            } else {
+              stage.completeExceptionally(reported);
+            }
+          });
+    }
   }
 }

@@ -5,24 +5,35 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import sampo.client.recipes.Latches;
+import sampo.client.recipes.ThreadHolds;
+import sampo.coordination.Fence;
 import sampo.coordination.FencedLock;
 import sampo.coordination.LeaderLatch;
 import sampo.util.threads.Failures;
+import sampo.util.threads.Waits;
 
 /// A [Session] that is replaced by a new one whenever it is lost, and that all threads of an
 /// application can share; see [SampoClient#session]. Thread-safe.
 ///
 /// ```java
-/// try (var session = client.session(Duration.ofSeconds(15));
-///     var lock = session.lock("job").toCompletableFuture().join()) {
-///   storage.write(report, lock.fencingToken());
+/// try (var session = client.session(Duration.ofSeconds(15))) {
+///   FencedLock lock = session.reentrantLock("locks/report");
+///   lock.lock();
+///   try {
+///     storage.write(report, lock.fence().token());
+///   } finally {
+///     lock.unlock();
+///   }
 /// }
 /// ```
 ///
@@ -39,7 +50,13 @@ public final class RenewingSession extends Recipes implements AutoCloseable {
 
   private final Duration ttl;
   private final AtomicLong calls = new AtomicLong();
-  private final BlockingLock.Holds holds = new BlockingLock.Holds();
+  private final AtomicLong losses = new AtomicLong();
+  private final ThreadHolds<LockWaiter> holds;
+  private final Latches latches = new Latches();
+  private final Set<LockCall> openCalls = ConcurrentHashMap.newKeySet();
+
+  /// Completes when the session is closed, and its revocation has ended.
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
   /// Guards the fields below. Nothing that completes a stage runs under it.
   private final Object state = new Object();
@@ -56,10 +73,12 @@ public final class RenewingSession extends Recipes implements AutoCloseable {
   private RenewingSession(SampoClient client, InnerClient inner, Duration ttl) {
     super(client, inner);
     this.ttl = Objects.requireNonNull(ttl, "ttl");
+    this.holds = new ThreadHolds<>(inner.threads(), inner.calls()::hasEnded);
   }
 
   static RenewingSession start(SampoClient client, InnerClient inner, Duration ttl) {
     var renewing = new RenewingSession(client, inner, ttl);
+    renewing.ended.thenRun(inner.calls().beforeClose(renewing::clientCloses));
     renewing.renew();
     return renewing;
   }
@@ -73,18 +92,59 @@ public final class RenewingSession extends Recipes implements AutoCloseable {
   }
 
   /// Starts a candidate that stands until it is closed. It shares the queue of [#campaign(String,
-  /// ByteString)] with the same name. Close it before this session, so that its listener has
-  /// stopped before the next leader begins.
+  /// ByteString)] with the same name.
   ///
-  /// @param value tells others about the leader, such as its address; see
-  ///   [SampoClient#observeLeader(String, Consumer)]
+  /// @param value tells others about the leader, such as its address; see [SampoClient#leader]
   /// @throws IllegalArgumentException if the name is empty
   public LeaderLatch leaderLatch(String name, String value, LeaderLatch.Listener listener) {
-    return StandingCandidate.start(
-        this,
-        checked(name),
-        ByteString.copyFromUtf8(value),
-        Objects.requireNonNull(listener, "listener"));
+    var latch =
+        new StandingCandidate(
+            this,
+            checked(name),
+            ByteString.copyFromUtf8(value),
+            Objects.requireNonNull(listener, "listener"));
+    latches.add(latch);
+    return latch;
+  }
+
+  /// As [#leaderLatch(String, String, LeaderLatch.Listener)], for an application that only asks
+  /// [LeaderLatch#isLeader].
+  public LeaderLatch leaderLatch(String name, String value) {
+    return leaderLatch(
+        name,
+        value,
+        new LeaderLatch.Listener() {
+          @Override
+          public void gained(Fence fence) {}
+
+          @Override
+          public void lost() {}
+        });
+  }
+
+  /// Makes all latches of this session leave their elections until [#resumeLatches], for an
+  /// application that is not ready to lead. It blocks as [LeaderLatch#close] does.
+  ///
+  /// A latch that is created meanwhile stands only then too, or when a thread calls its
+  /// [LeaderLatch#await].
+  public void pauseLatches() {
+    latches.pause();
+  }
+
+  /// Makes the latches that [#pauseLatches] has paused stand again.
+  public void resumeLatches() {
+    latches.resume();
+  }
+
+  /// The number of locks and leaderships that the application has through this session.
+  public long heldLocks() {
+    var session = latest();
+    return session == null ? 0 : session.queues().all().filter(LockWaiter::isHeld).count();
+  }
+
+  /// The number of locks and leaderships that were lost so far, with a session or with their keys.
+  public long lostLocks() {
+    return losses.get();
   }
 
   private static String checked(String name) {
@@ -95,8 +155,17 @@ public final class RenewingSession extends Recipes implements AutoCloseable {
     return name;
   }
 
-  BlockingLock.Holds holds() {
+  ThreadHolds<LockWaiter> holds() {
     return holds;
+  }
+
+  Latches latches() {
+    return latches;
+  }
+
+  /// Whether any session has been opened.
+  boolean hasOpened() {
+    return latest() != null;
   }
 
   /// The session that is alive, or else the next one; for keys that shall end with it.
@@ -127,33 +196,69 @@ public final class RenewingSession extends Recipes implements AutoCloseable {
     }
   }
 
-  /// Ends the session and the calls that wait, and opens no other. Blocks until the lease is
-  /// revoked, at most for the timeout of a request; after that the lease expires automatically. It
-  /// throws nothing, and a second call is harmless.
+  /// Ends the calls that wait, closes the latches, and opens no other session. The lease is revoked
+  /// when the listeners of the latches have stopped, and **no other thread holds a [FencedLock] any
+  /// more**. Until then the session lives on, even if the client is closed. All other locks end
+  /// with the lease, including those of the thread that calls this method.
+  ///
+  /// It blocks until the revocation, but for less than the timeout of a request. A lease that
+  /// cannot be revoked expires. It throws nothing, and a second call is harmless.
   @Override
   public void close() {
-    end().join();
+    Waits.uninterruptibly(endWithinTimeout());
   }
 
   /// As [#close], without blocking. The stage never fails.
   public CompletionStage<Void> closeAsync() {
-    return client().deliver(end());
+    return client().deliver(endWithinTimeout());
   }
 
-  private CompletableFuture<Void> end() {
-    Session session;
+  private CompletableFuture<Void> endWithinTimeout() {
+    var revoked = end(holds.close()).thenCompose(stopped -> inner().awaitRelease(revoke()));
+    return inner().within(inner().longestRelease(), revoked).thenRun(this::warnOfHolders);
+  }
+
+  private void warnOfHolders() {
+    var held = holds.heldByOthers();
+    if (!held.isEmpty()) {
+      LOGGER.warn("a closed session lives on until these threads unlock (lock=thread): {}", held);
+    }
+  }
+
+  /// Runs before the client is closed.
+  ///
+  /// @return completes when this session needs the client no more
+  private CompletableFuture<Void> clientCloses() {
+    var unlocked = holds.close();
+    var session = latest();
+    if (unlocked.isDone() || session == null) {
+      var unused = latches.close();
+      return CompletableFuture.completedFuture(null);
+    }
+    session.outliveClient();
+    return end(unlocked).thenCompose(stopped -> inner().awaitRelease(revoke()));
+  }
+
+  /// @return completes when the lease may be revoked
+  private CompletableFuture<Void> end(CompletableFuture<Void> unlocked) {
     CompletableFuture<Session> awaited;
     synchronized (state) {
       isClosed = true;
-      session = latest;
       awaited = opening;
     }
     if (awaited != null) {
       awaited.completeExceptionally(closed());
     }
-    return session == null
-        ? CompletableFuture.completedFuture(null)
-        : session.revoke().handle((revoked, failure) -> null);
+    var stopped = latches.close();
+    openCalls.forEach(call -> call.fail(overFailure()));
+    return CompletableFuture.allOf(unlocked, stopped);
+  }
+
+  private CompletableFuture<Void> revoke() {
+    var session = latest();
+    var revoked = session == null ? CompletableFuture.completedFuture(null) : session.revoke();
+    revoked.whenComplete((response, failure) -> ended.complete(null));
+    return revoked.handle((response, failure) -> null);
   }
 
   private static ClientException closed() {
@@ -181,7 +286,7 @@ public final class RenewingSession extends Recipes implements AutoCloseable {
       }
       opening = next;
     }
-    Session.open(client(), inner(), ttl)
+    Session.open(client(), inner(), ttl, losses::incrementAndGet)
         .whenComplete((session, failure) -> {
           if (failure == null) {
             opened(session, next);
@@ -276,8 +381,24 @@ public final class RenewingSession extends Recipes implements AutoCloseable {
         });
   }
 
+  /// A closed session may live on for the holders of locks, so it ends the calls itself.
   @Override
-  void enqueue(LockCall<?> call) {
+  CompletableFuture<LockWaiter> start(LockCall call) {
+    var outcome = call.start();
+    openCalls.add(call);
+    outcome.whenComplete((place, failure) -> openCalls.remove(call));
+    if (isOver()) {
+      call.fail(overFailure());
+    }
+    return outcome;
+  }
+
+  private ClientException overFailure() {
+    return inner().calls().isClosed() ? new ClientException.Closed() : closed();
+  }
+
+  @Override
+  void enqueue(LockCall call) {
     if (!call.isOpen()) {
       return;
     }
@@ -293,11 +414,11 @@ public final class RenewingSession extends Recipes implements AutoCloseable {
         });
   }
 
-  private void retry(LockCall<?> call, Throwable failure) {
+  private void retry(LockCall call, Throwable failure) {
     if (!mayPass(failure)) {
       call.fail(failure);
     } else if (isOver()) {
-      call.fail(inner().calls().isClosed() ? new ClientException.Closed() : closed());
+      call.fail(overFailure());
     } else {
       call.retriesAfter(failure);
       inner().pause().thenRun(() -> enqueue(call));

@@ -3,6 +3,7 @@ package sampo.client;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -20,10 +21,12 @@ public final class RunningWatch implements AutoCloseable {
 
   private final InnerClient client;
   private final Runnable stop;
+  private final Executor threads;
   private final CompletableFuture<Void> started = new CompletableFuture<>();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
-  private RunningWatch(InnerClient client, Runnable stop) {
+  private RunningWatch(InnerClient client, Runnable stop, Executor threads) {
+    this.threads = threads;
     this.client = client;
     this.stop = stop;
   }
@@ -32,7 +35,11 @@ public final class RunningWatch implements AutoCloseable {
   ///
   /// @param stop ends the updates; it may run twice
   static RunningWatch until(InnerClient client, Runnable stop) {
-    var watch = new RunningWatch(client, stop);
+    return until(client, stop, client.threads().callbacks());
+  }
+
+  private static RunningWatch until(InnerClient client, Runnable stop, Executor threads) {
+    var watch = new RunningWatch(client, stop, threads);
     var forget = client.calls().atClose(() -> watch.fail(new ClientException.Closed()));
     watch.ended.whenComplete((closed, failure) -> forget.run());
     return watch;
@@ -45,7 +52,17 @@ public final class RunningWatch implements AutoCloseable {
       Updates<T> updates,
       Function<T, List<R>> mapping,
       Consumer<? super R> callback) {
-    var watch = until(client, updates::close);
+    return start(client, updates, mapping, callback, client.threads().callbacks());
+  }
+
+  /// @param threads run the mapping and the callback
+  static <T, R> RunningWatch start(
+      InnerClient client,
+      Updates<T> updates,
+      Function<T, List<R>> mapping,
+      Consumer<? super R> callback,
+      Executor threads) {
+    var watch = until(client, updates::close, threads);
     watch.pull(
         updates, update -> mapping.apply(update).forEach(next -> watch.call(next, callback)));
     return watch;
@@ -65,7 +82,7 @@ public final class RunningWatch implements AutoCloseable {
                   fail(failure);
                 }
               },
-              client.threads().callbacks());
+              threads);
     }
   }
 
@@ -73,8 +90,7 @@ public final class RunningWatch implements AutoCloseable {
   ///
   /// @return completes when that has returned; never fails
   <T> CompletionStage<Void> deliver(T update, Consumer<? super T> callback) {
-    return CompletableFuture.runAsync(
-        () -> guarded(() -> call(update, callback)), client.threads().callbacks());
+    return CompletableFuture.runAsync(() -> guarded(() -> call(update, callback)), threads);
   }
 
   private <T> void call(T update, Consumer<? super T> callback) {

@@ -5,12 +5,14 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.javadsl.Source;
+import org.jspecify.annotations.Nullable;
 import sampo.client.requests.ClientRequest;
 import sampo.client.requests.Route;
 import sampo.client.requests.Updates;
@@ -18,7 +20,9 @@ import sampo.client.transport.ClientHost;
 import sampo.client.transport.ClientThreads;
 import sampo.client.transport.SystemConfig;
 import sampo.config.InvalidSettings;
+import sampo.coordination.Leader;
 import sampo.etcd.KeyRange;
+import sampo.etcd.LockRecipe;
 import sampo.etcd.etcdserverpb.CompactionRequest;
 import sampo.etcd.etcdserverpb.CompactionResponse;
 import sampo.etcd.etcdserverpb.DeleteRangeRequest;
@@ -43,6 +47,8 @@ import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.etcd.etcdserverpb.TxnResponse;
 import sampo.etcd.etcdserverpb.WatchCreateRequest;
 import sampo.etcd.mvccpb.KeyValue;
+import sampo.tls.ClientContext;
+import sampo.util.AbsentPekko;
 
 /// A client of a Sampo cluster, or of any etcd. Thread-safe; an application needs one instance.
 ///
@@ -72,6 +78,10 @@ import sampo.etcd.mvccpb.KeyValue;
 /// Pekko on the class path.
 public final class SampoClient implements AutoCloseable {
 
+  static {
+    AbsentPekko.permitReflection();
+  }
+
   private final ClientHost host;
   private final ClientThreads threads;
   private final ClientSettings settings;
@@ -92,9 +102,10 @@ public final class SampoClient implements AutoCloseable {
     this.watchRequests = new WatchRequests(threads, settings, router, calls);
   }
 
-  static SampoClient overGrpc(ClientHost host, ClientSettings settings) {
+  static SampoClient overGrpc(
+      ClientHost host, ClientSettings settings, @Nullable ClientContext tls) {
     return new SampoClient(
-        host, settings.withRepeatWrites(false), new EndpointRouter(host.threads(), settings));
+        host, settings.withRepeatWrites(false), new EndpointRouter(host.threads(), settings, tls));
   }
 
   /// Creates a client of members of Sampo or etcd, over gRPC. It works until it is closed, also in
@@ -332,7 +343,8 @@ public final class SampoClient implements AutoCloseable {
   /// Passes the present state of the connection to a callback, and then each change. While it runs,
   /// it sends one small request every `sampo.client.knock-timeout`.
   public RunningWatch watchConnection(Consumer<? super ConnectionState> callback) {
-    return RunningWatch.start(inner(), new ConnectionChecks(inner()), List::of, callback);
+    return RunningWatch.start(
+        inner(), new ConnectionChecks(inner()), List::of, callback, threads.recipes());
   }
 
   /// Runs any source of this client, and passes its updates to a callback.
@@ -381,6 +393,7 @@ public final class SampoClient implements AutoCloseable {
   }
 
   /// Grants a lease and keeps it alive, for locks, elections and keys that end with their owner.
+  /// Most applications take [#session], which is replaced when it is lost.
   ///
   /// @param ttl the time after which others can take over when this process fails, as for
   ///   [#grantLease]. It should be a few seconds longer than an election of the members takes, so
@@ -409,14 +422,29 @@ public final class SampoClient implements AutoCloseable {
   ///
   /// @param name as in [Session#campaign]
   public Source<KeyValue, NotUsed> observeLeader(String name) {
-    return listAndWatch(name + "/")
-        .statefulMapConcat(() -> {
-          var candidates = new Candidates();
-          return candidates::apply;
-        });
+    return WithPekko.leaders(listAndWatch(name + "/"));
   }
 
-  /// Passes the leaders of an election, as [#observeLeader(String)] has them, to a callback.
+  /// Asks who leads an election, or has a lock, linearizably.
+  ///
+  /// @param name as in [RenewingSession#leaderLatch(String, String)]
+  /// @return empty if nobody does
+  public CompletionStage<Optional<Leader>> leader(String name) {
+    return get(LockRecipe.first(ByteString.copyFromUtf8(name)))
+        .thenApply(found -> found.getKvsList().stream().findFirst().map(Candidates::leaderOf));
+  }
+
+  /// Passes the present result of [#leader] to a callback, and then each change of it. A slow
+  /// callback may miss a leader. While no member responds there is no call, so the last leader may
+  /// be out of date; see [#watchConnection].
+  public RunningWatch watchLeader(String name, Consumer<? super Optional<Leader>> callback) {
+    var updates = updates(ofPrefix(ByteString.copyFromUtf8(name + "/")), true);
+    return RunningWatch.start(
+        inner(), updates, new Candidates()::changes, callback, threads.recipes());
+  }
+
+  /// Passes the leaders of an election, as [#observeLeader(String)] has them, to a callback. It is
+  /// not called when nobody leads, so most applications take [#watchLeader].
   public RunningWatch observeLeader(String name, Consumer<? super KeyValue> callback) {
     var updates = updates(ofPrefix(ByteString.copyFromUtf8(name + "/")), true);
     return RunningWatch.start(inner(), updates, new Candidates()::apply, callback);
@@ -439,6 +467,11 @@ public final class SampoClient implements AutoCloseable {
     return threads.deliver(inner);
   }
 
+  /// As [#deliver], for the news of a loss, which waits for no other callback.
+  <T> CompletionStage<T> signal(CompletionStage<T> inner) {
+    return threads.signal(inner);
+  }
+
   /// Completes after a short random time, so that clients that change the same key take turns.
   CompletionStage<Void> pauseForOthers() {
     return threads.pause(Duration.ofMillis(ThreadLocalRandom.current().nextInt(1, 20)));
@@ -454,8 +487,20 @@ public final class SampoClient implements AutoCloseable {
   ///
   /// A client of [#connect] or [#builder] also ends its threads, and waits for that. An actor
   /// system of the application keeps running.
+  ///
+  /// If another thread holds a [sampo.coordination.FencedLock], its session and the threads of the
+  /// client end only after its last `unlock`. This method does not wait for that.
   @Override
   public void close() {
+    var sessions = calls.closeExceptSessions();
+    if (sessions.isDone()) {
+      end();
+    } else {
+      sessions.thenRunAsync(this::end, threads.recipes());
+    }
+  }
+
+  private void end() {
     calls.close();
     host.close();
   }

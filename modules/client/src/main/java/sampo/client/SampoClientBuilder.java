@@ -7,14 +7,20 @@ import com.typesafe.config.ConfigValueFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import javax.net.ssl.X509KeyManager;
+import javax.net.ssl.X509TrustManager;
+import org.jspecify.annotations.Nullable;
+import sampo.client.transport.GrpcMember;
 import sampo.client.transport.OwnSystem;
 import sampo.client.transport.OwnThreads;
 import sampo.client.transport.PeerSecret;
 import sampo.client.transport.ProtobufVersion;
 import sampo.client.transport.SystemConfig;
 import sampo.config.InvalidSettings;
+import sampo.tls.ClientContext;
 import sampo.tls.InvalidTls;
 
 /// The settings of a client that needs no actor system of the application; see
@@ -33,6 +39,8 @@ public final class SampoClientBuilder {
       Pattern.compile("(https?://)?((?:[\\w.-]+|\\[[\\p{XDigit}:.]+]):(\\d{1,5}))/?");
 
   private Config settings = ConfigFactory.empty();
+
+  private @Nullable ClientContext managers;
 
   SampoClientBuilder() {}
 
@@ -71,6 +79,17 @@ public final class SampoClientBuilder {
   /// The PEM files with the certificate that the client shows to endpoints, and its private key.
   public SampoClientBuilder clientCertificate(Path certificate, Path key) {
     return set(TLS + ".cert", certificate.toString()).set(TLS + ".key", key.toString());
+  }
+
+  /// TLS for endpoints with the application's own keys and CAs, instead of PEM files.
+  ///
+  /// @param keys has the certificate that the client shows; null for none
+  /// @param trust checks the certificates of the members
+  public SampoClientBuilder tls(@Nullable X509KeyManager keys, X509TrustManager trust) {
+    managers =
+        new ClientContext(
+            keys == null ? List.of() : List.of(keys), Objects.requireNonNull(trust, "trust"));
+    return this;
   }
 
   /// The user, if auth is enabled in the cluster.
@@ -165,20 +184,20 @@ public final class SampoClientBuilder {
         != null;
   }
 
-  private static SampoClient inActorSystem(Config settings) {
+  private SampoClient inActorSystem(Config settings) {
     var own = new OwnSystem(settings);
     try {
-      return WithPekko.create(own);
+      return WithPekko.create(own, managers);
     } catch (RuntimeException rejected) {
       own.close();
       throw rejected;
     }
   }
 
-  private static SampoClient onOwnThreads(Config settings) {
+  private SampoClient onOwnThreads(Config settings) {
     var own = new OwnThreads(settings);
     try {
-      return SampoClient.overGrpc(own, ClientSettings.of(own.config()));
+      return SampoClient.overGrpc(own, ClientSettings.of(own.config()), managers);
     } catch (RuntimeException rejected) {
       own.close();
       throw rejected;
@@ -200,13 +219,25 @@ public final class SampoClientBuilder {
                 + " such as 10.0.0.1:2379, or add the dependency sampo:sampo-java");
       }
       reject(TLS, "contact points, which use peerSecretFile");
+      checkManagers(List.of());
       contactPoints.forEach(ClientAddresses::ofContactPoint);
       return settings;
     }
     reject(PeerSecret.FILE, "endpoints, which use trustedCertificates and clientCertificate");
     reject(CLIENT + "pekko.remote", "endpoints, which use no remoting");
     var urls = endpoints.stream().map(this::url).toList();
+    checkManagers(urls);
     return settings.withValue(ENDPOINTS, ConfigValueFactory.fromIterable(urls));
+  }
+
+  private void checkManagers(List<String> urls) {
+    if (managers != null) {
+      reject(TLS, "key and trust managers");
+      if (urls.stream().noneMatch(GrpcMember::hasTls)) {
+        throw new InvalidSettings(
+            "the key and trust managers have no effect: no endpoint begins with https://");
+      }
+    }
   }
 
   private List<String> listAt(String path) {
@@ -227,7 +258,7 @@ public final class SampoClientBuilder {
           "\"%s\" is not an endpoint: write host:2379, http://host:2379 or https://host:2379"
               .formatted(endpoint));
     }
-    var implied = settings.hasPath(TLS) ? "https://" : "http://";
+    var implied = settings.hasPath(TLS) || managers != null ? "https://" : "http://";
     return (parts.group(1) == null ? implied : parts.group(1)) + parts.group(2);
   }
 }

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sampo.client.recipes.LeaseKeeper;
+import sampo.client.recipes.SessionQueues;
 import sampo.etcd.etcdserverpb.LeaseRevokeResponse;
 
 /// A lease that the client keeps alive, as `concurrency.Session` of etcd's Go client. Locks and
@@ -23,8 +24,8 @@ import sampo.etcd.etcdserverpb.LeaseRevokeResponse;
 /// resource. Nor does it run in a virtual machine that is suspended. The resource must therefore
 /// compare fencing tokens: it rejects a token that is lower than the highest it has seen.
 ///
-/// This class cannot be [AutoCloseable], because its [#close] returns a stage. [RenewingSession]
-/// is.
+/// Most applications take a [RenewingSession], which is replaced when it is lost, and is
+/// [AutoCloseable].
 public final class Session extends Recipes {
 
   private static final Logger LOGGER = LoggerFactory.getLogger("sampo.client");
@@ -34,16 +35,21 @@ public final class Session extends Recipes {
 
   private final LeaseKeeper keeper;
   private final HeldKeys held;
-  private final SessionQueues queues = new SessionQueues();
+  private final SessionQueues<LockWaiter> queues = new SessionQueues<>();
   private final OrphanedKeys orphans;
   private final CompletableFuture<Void> replaced = new CompletableFuture<>();
+  private final Runnable atLoss;
   private @Nullable CompletableFuture<LeaseRevokeResponse> revocation;
+
+  /// Whether the session lives on when the application closes the client.
+  private volatile boolean outlivesClient;
 
   /// Completes when the end is logged, and the owners of locks know of it.
   private final CompletableFuture<Void> told;
 
-  private Session(SampoClient client, InnerClient inner, LeaseKeeper keeper) {
+  private Session(SampoClient client, InnerClient inner, LeaseKeeper keeper, Runnable atLoss) {
     super(client, inner);
+    this.atLoss = atLoss;
     this.keeper = keeper;
     this.held = new HeldKeys(inner);
     this.orphans = new OrphanedKeys(inner, keeper, queues);
@@ -51,16 +57,38 @@ public final class Session extends Recipes {
   }
 
   /// Opens a session. The stage runs on the threads of the client.
-  static CompletionStage<Session> open(SampoClient client, InnerClient inner, Duration ttl) {
+  ///
+  /// @param atLoss runs for each lock or leadership that is lost
+  static CompletionStage<Session> open(
+      SampoClient client, InnerClient inner, Duration ttl, Runnable atLoss) {
     return inner
         .openLease(ttl)
         .thenApply(keeper -> {
-          var session = new Session(client, inner, keeper);
-          keeper.ended().thenRun(inner.calls().atClose(keeper::end));
+          var session = new Session(client, inner, keeper, atLoss);
+          keeper.ended().thenRun(inner.calls().atClose(session::clientClosed));
           var history = inner.calls().history();
           keeper.ended().thenRun(history.atChange(() -> session.endAfterRestore(ttl)));
           return session;
         });
+  }
+
+  private void clientClosed() {
+    if (!outlivesClient || inner().calls().hasEnded()) {
+      keeper.end();
+    }
+  }
+
+  /// Keeps the lease alive for the threads that hold locks when the client is closed.
+  void outliveClient() {
+    outlivesClient = true;
+  }
+
+  /// Notes that an owner has lost its place. That is no loss if the application has closed the
+  /// session.
+  void countLoss() {
+    if (isAlive() || isLost()) {
+      atLoss.run();
+    }
   }
 
   private void tellOwners(LeaseKeeper.End end) {
@@ -123,7 +151,7 @@ public final class Session extends Recipes {
   /// Opens a session for the application, and closes it if the application cancels the stage.
   static CompletionStage<Session> openFor(SampoClient client, InnerClient inner, Duration ttl) {
     var stage = new CompletableFuture<Session>();
-    open(client, inner, ttl)
+    open(client, inner, ttl, () -> {})
         .whenCompleteAsync(
             (session, failure) -> {
               if (failure != null) {
@@ -155,7 +183,7 @@ public final class Session extends Recipes {
   /// Completes when the session has ended. It never fails. After the process was suspended it may
   /// complete later than [#isAlive] changes.
   public CompletionStage<Void> ended() {
-    return client().deliver(told);
+    return client().signal(told);
   }
 
   /// Ends the session, and revokes its lease. This deletes all keys of the lease, and so releases
@@ -178,7 +206,7 @@ public final class Session extends Recipes {
   }
 
   @Override
-  void enqueue(LockCall<?> call) {
+  void enqueue(LockCall call) {
     var place = new LockWaiter(this, call, call.queue());
     place
         .start()
@@ -191,7 +219,7 @@ public final class Session extends Recipes {
         });
   }
 
-  SessionQueues queues() {
+  SessionQueues<LockWaiter> queues() {
     return queues;
   }
 

@@ -3,8 +3,8 @@ package sampo.client;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
@@ -13,21 +13,33 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import sampo.client.recipes.Latches;
 import sampo.coordination.Fence;
 import sampo.coordination.LeaderLatch;
 import sampo.util.threads.Failures;
+import sampo.util.threads.Waits;
 
 /// A [LeaderLatch] on the recipe of [Recipes#campaign]. Its steps are one chain on the threads for
-/// callbacks, so the listener's calls cannot overlap or pass each other:
+/// recipes, so the listener's calls cannot overlap or pass each other:
 ///
 /// 1. It waits in the queue, through any number of sessions.
 /// 2. It tells the listener of the gain, and waits for the loss.
 /// 3. It tells the listener of the loss. Only then does it delete its key, and go on with step 1.
 ///
-/// [#close] cancels the present wait, and each step ends the chain instead of beginning another.
-final class StandingCandidate implements LeaderLatch {
+/// [#stop] and [#pause] cancel the present wait, and the chain ends instead of beginning step 1.
+/// [#resume] begins a chain, unless the last one has not ended yet.
+final class StandingCandidate implements LeaderLatch, Latches.Latch {
 
   private static final Logger LOGGER = LoggerFactory.getLogger("sampo.client");
+
+  /// The wish of the application. It changes only under `lock`.
+  private enum Mode {
+    /// It was created while the latches of its session were paused.
+    NOT_STARTED,
+    STANDING,
+    PAUSED,
+    CLOSED
+  }
 
   private final RenewingSession session;
   private final InnerClient client;
@@ -38,8 +50,8 @@ final class StandingCandidate implements LeaderLatch {
   private final Lock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
 
-  /// Completes at the end of the chain.
-  private final CompletableFuture<Void> left = new CompletableFuture<>();
+  /// Completes at the end of the chain. It changes and completes only under `lock`.
+  private volatile CompletableFuture<Void> left = CompletableFuture.completedFuture(null);
 
   /// Incomplete from just before a gain until the listener has returned from the loss.
   private volatile CompletableFuture<Void> stopped = CompletableFuture.completedFuture(null);
@@ -47,13 +59,12 @@ final class StandingCandidate implements LeaderLatch {
   private volatile CompletableFuture<?> waiting = new CompletableFuture<>();
   private volatile @Nullable LockWaiter leading;
   private volatile @Nullable Thread listening;
-  private volatile boolean isClosed;
+  private volatile Mode mode = Mode.NOT_STARTED;
 
   /// Whether a rejection has been logged, and no leadership has followed.
   private volatile boolean isRejected;
 
-  private StandingCandidate(
-      RenewingSession session, String name, ByteString value, Listener listener) {
+  StandingCandidate(RenewingSession session, String name, ByteString value, Listener listener) {
     this.session = session;
     this.client = session.inner();
     this.name = name;
@@ -61,34 +72,79 @@ final class StandingCandidate implements LeaderLatch {
     this.listener = listener;
   }
 
-  static LeaderLatch start(
-      RenewingSession session, String name, ByteString value, Listener listener) {
-    var candidate = new StandingCandidate(session, name, value, listener);
-    candidate.stand();
-    return candidate;
+  @Override
+  public void resume() {
+    lock.lock();
+    try {
+      if (mode != Mode.CLOSED) {
+        mode = Mode.STANDING;
+        if (left.isDone()) {
+          left = new CompletableFuture<>();
+          client.threads().own().execute(this::stand);
+        }
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @Override
+  public void pause() {
+    leave(Mode.PAUSED);
+  }
+
+  @Override
+  public CompletableFuture<Void> stop() {
+    leave(Mode.CLOSED);
+    return isInListener() ? CompletableFuture.completedFuture(null) : stopped;
+  }
+
+  private void leave(Mode next) {
+    lock.lock();
+    try {
+      if (next == Mode.CLOSED || mode == Mode.STANDING) {
+        mode = next;
+      }
+      changed.signalAll();
+    } finally {
+      lock.unlock();
+    }
+    waiting.cancel(false);
   }
 
   private <T> void after(CompletableFuture<T> wait, BiConsumer<T, @Nullable Throwable> step) {
     waiting = wait;
-    if (isClosed) {
+    if (mode != Mode.STANDING) {
       wait.cancel(false);
     }
-    wait.whenCompleteAsync(step, client.threads().callbacks());
+    wait.whenCompleteAsync(step, client.threads().recipes());
   }
 
-  private boolean isOver() {
-    return isClosed || session.isOver();
+  private boolean isWanted() {
+    return mode == Mode.STANDING && !session.isOver();
+  }
+
+  /// Ends the chain if the candidate shall not stand.
+  private boolean endsChain() {
+    lock.lock();
+    try {
+      if (isWanted()) {
+        return false;
+      }
+      left.complete(null);
+      changed.signalAll();
+    } finally {
+      lock.unlock();
+    }
+    return true;
   }
 
   private void stand() {
-    if (isOver()) {
-      isClosed = true;
-      signal();
-      left.complete(null);
+    if (endsChain()) {
       return;
     }
     var call = LockCall.exclusive(client, name, value, Recipes.NO_LIMIT);
-    var won = call.start();
+    var won = session.start(call);
     session.enqueue(call);
     after(
         won,
@@ -102,7 +158,7 @@ final class StandingCandidate implements LeaderLatch {
   }
 
   private void rejected(Throwable cause) {
-    if (!isOver() && !isRejected) {
+    if (isWanted() && !isRejected && !(cause instanceof CancellationException)) {
       isRejected = true;
       LOGGER.warn("the candidate of \"{}\" is rejected, and keeps trying: {}", name, cause + "");
     }
@@ -110,7 +166,7 @@ final class StandingCandidate implements LeaderLatch {
   }
 
   private void standLater() {
-    if (isOver()) {
+    if (!isWanted()) {
       stand();
     } else {
       after(client.backOff(), (passed, cancelled) -> stand());
@@ -119,7 +175,7 @@ final class StandingCandidate implements LeaderLatch {
 
   private void lead(LockWaiter place) {
     stopped = new CompletableFuture<>();
-    if (isClosed || !place.isHeld()) {
+    if (mode != Mode.STANDING || !place.isHeld()) {
       resign(place, this::stand);
       return;
     }
@@ -174,7 +230,7 @@ final class StandingCandidate implements LeaderLatch {
   @Override
   public Optional<Fence> fence() {
     return Optional.ofNullable(leading)
-        .filter(place -> !isClosed && place.isHeld())
+        .filter(place -> mode == Mode.STANDING && place.isHeld())
         .map(LockWaiter::fence);
   }
 
@@ -182,8 +238,11 @@ final class StandingCandidate implements LeaderLatch {
   public boolean await(Duration atMost) throws InterruptedException {
     lock.lockInterruptibly();
     try {
+      if (mode == Mode.NOT_STARTED) {
+        resume();
+      }
       for (long left = TimeUnit.NANOSECONDS.convert(atMost); !isLeader(); ) {
-        if (left <= 0 || isClosed) {
+        if (left <= 0 || mode == Mode.CLOSED || session.isOver()) {
           return false;
         }
         left = changed.awaitNanos(left);
@@ -196,32 +255,35 @@ final class StandingCandidate implements LeaderLatch {
 
   @Override
   public void close() {
-    isClosed = true;
-    waiting.cancel(false);
-    signal();
-    if (!Thread.currentThread().equals(listening) && awaitListener()) {
-      client.within(client.settings().timeout(), left).join();
-    }
+    leave(Mode.CLOSED);
+    awaitResignation();
+    // A session that is closed meanwhile must wait for the listener too.
+    stopped.thenRun(() -> session.latches().remove(this));
   }
 
-  /// The caller closes the session next, which would let another leader begin. So there is no time
-  /// limit, but a warning.
-  ///
-  /// @return false if the thread is interrupted
-  private boolean awaitListener() {
+  private boolean isInListener() {
+    return Thread.currentThread().equals(listening);
+  }
+
+  /// The caller may close the session next, which would let another leader begin. So the wait for
+  /// the listener has no time limit, but a warning.
+  @Override
+  public void awaitResignation() {
+    if (isInListener()) {
+      return;
+    }
     var listened = stopped;
     try {
-      client.within(client.settings().timeout(), listened).get();
+      if (!listened.isDone()) {
+        Waits.interruptibly(client.within(client.settings().timeout(), listened));
+      }
       if (!listened.isDone()) {
         LOGGER.warn("the close of the candidate of \"{}\" still waits for its listener", name);
+        Waits.interruptibly(listened);
       }
-      listened.get();
-      return true;
+      Waits.uninterruptibly(client.awaitRelease(left));
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      return false;
-    } catch (ExecutionException impossible) {
-      throw new IllegalStateException("these stages never fail", impossible);
     }
   }
 }

@@ -244,7 +244,8 @@ public final class Transaction {
     return request.build();
   }
 
-  /// Runs the transaction, as [SampoClient#txn].
+  /// Runs the transaction, and returns etcd's response, as [SampoClient#txn] does. Most
+  /// applications take [#commit].
   public CompletionStage<TxnResponse> run() {
     if (client == null) {
       throw new IllegalStateException("this transaction only builds a request, and cannot run");

@@ -52,7 +52,10 @@ final class WatchRequests implements WatchSteps.Requests {
 
   @Override
   public CompletionStage<RangeResponse> range(RangeRequest request) {
-    return calls.start(patient, route, ClientRequest.of(request));
+    // After an interruption, the news of a lost lock waits for the read of the newest revision.
+    return request.getKeysOnly()
+        ? calls.startWithoutWait(patient, route, ClientRequest.of(request))
+        : calls.start(patient, route, ClientRequest.of(request));
   }
 
   @Override

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -12,18 +13,20 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sampo.client.recipes.CachedKeys;
 import sampo.client.recipes.Confirmations;
+import sampo.client.recipes.NewestRevision;
 import sampo.client.requests.ClientRequest;
 import sampo.client.requests.Updates;
 import sampo.coordination.PrefixCache;
 import sampo.util.threads.Failures;
 
-/// A [PrefixCache] on a watch. Its steps run one at a time on the threads for callbacks, because
-/// they call codecs and listeners. Readers see only [#published].
+/// A [PrefixCache] on a watch. Its steps run one at a time on the threads for recipes, because they
+/// call codecs and listeners. Readers see only [#published].
 ///
 /// 1. It asks the watch for the next update, and applies it ([WholeRevisions]).
 /// 2. It finds out how old the keys may be ([Confirmations]).
@@ -78,9 +81,9 @@ final class WatchedPrefix<K, V> implements PrefixCache<K, V> {
   private WatchedPrefix(InnerClient client, KeySpace<K, V> space) {
     this.client = client;
     this.space = space;
-    this.steps = MoreExecutors.newSequentialExecutor(client.threads().callbacks());
+    this.steps = MoreExecutors.newSequentialExecutor(client.threads().recipes());
     this.revisions = new WholeRevisions<>(space);
-    this.confirmations = new Confirmations(client.settings().attemptTimeout().dividedBy(2));
+    this.confirmations = new Confirmations(client.settings().attemptTimeout().dividedBy(3));
     this.published = new Published<>(0, revisions.keys(), client.nanoTime(), null);
   }
 
@@ -131,9 +134,11 @@ final class WatchedPrefix<K, V> implements PrefixCache<K, V> {
     }
     if (update instanceof WatchUpdate.Listed) {
       confirmations.confirm(listedNanos);
-    } else if (update instanceof WatchUpdate.Progress) {
-      confirmations.confirm(askedNanos);
     } else {
+      confirmations.reached(revisions.revision());
+      if (update instanceof WatchUpdate.Progress && confirmations.isBehind(client.nanoTime())) {
+        checkKeys();
+      }
       checkRevision();
     }
     if (isRejected && !(update instanceof WatchUpdate.Listed)) {
@@ -145,25 +150,55 @@ final class WatchedPrefix<K, V> implements PrefixCache<K, V> {
 
   private void checkRevision() {
     var check = confirmations.beginIfDue(client.nanoTime());
-    if (check == null) {
-      return;
-    }
-    client
-        .calls()
-        .startWithoutWait(
-            client.settings(), client.route(), ClientRequest.of(space.newestRevision()))
-        .whenCompleteAsync(
-            (newest, failure) -> {
-              if (failure != null) {
+    if (check != null) {
+      var oldest = client.settings().attemptTimeout().dividedBy(6);
+      CompletionStage<NewestRevision.Read> read =
+          client.calls().newestRevision().read(oldest, this::readRevision);
+      confirmBy(read, newest -> confirmations.succeeded(check, newest, client.nanoTime()))
+          .exceptionallyAsync(
+              failure -> {
                 confirmations.failed(check);
-                return;
+                return null;
+              },
+              steps);
+    }
+  }
+
+  private CompletionStage<Long> readRevision() {
+    return send(ClientRequest.of(space.newestRevision()))
+        .thenApply(newest -> newest.getHeader().getRevision());
+  }
+
+  /// Asks the cluster whether the keys are still those of the cache. This reads all of them in the
+  /// member, so it serves only a watch that does not tell its progress.
+  private void checkKeys() {
+    long sent = client.nanoTime();
+    long count = revisions.keys().size() + (long) revisions.keys().malformed().size();
+    confirmations.compareKeys();
+    confirmBy(
+            send(ClientRequest.of(space.unchangedSince(revisions.revision()))),
+            found -> {
+              if (found.getSucceeded()
+                  && found.getResponses(0).getResponseRange().getCount() == count) {
+                confirmations.confirm(sent);
               }
-              confirmations.succeeded(check, newest.getHeader().getRevision());
-              if (published.failure == null && !revisions.isListing()) {
-                publishConfirmed(List.of());
-              }
-            },
-            steps);
+            })
+        .whenCompleteAsync((done, failure) -> confirmations.keysCompared(), steps);
+  }
+
+  private <R> CompletionStage<R> send(ClientRequest<R> request) {
+    return client.calls().startWithoutWait(client.settings(), client.route(), request);
+  }
+
+  private <R> CompletionStage<Void> confirmBy(CompletionStage<R> read, Consumer<R> note) {
+    return read.thenAcceptAsync(
+        response -> {
+          note.accept(response);
+          if (!closed.isDone() && published.failure == null && !revisions.isListing()) {
+            publishConfirmed(List.of());
+          }
+        },
+        steps);
   }
 
   private void publishConfirmed(List<Change<K, V>> changes) {

@@ -14,6 +14,7 @@ import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
+import org.jspecify.annotations.Nullable;
 import sampo.api.ask.FrameLimit;
 import sampo.client.requests.Updates;
 import sampo.client.transport.ClientHost;
@@ -22,7 +23,9 @@ import sampo.client.transport.PeerSecret;
 import sampo.client.transport.ProtobufVersion;
 import sampo.client.transport.SystemThreads;
 import sampo.config.InvalidSettings;
+import sampo.etcd.mvccpb.KeyValue;
 import sampo.remoting.StalledConnections;
+import sampo.tls.ClientContext;
 
 /// The methods of [SampoClient] that need Pekko: clients in actor systems, and watches as sources.
 /// They are apart, so that the JVM can load that class without Pekko ([ClientHost]).
@@ -32,18 +35,19 @@ final class WithPekko {
 
   static SampoClient create(ActorSystem<?> system, ClientSettings settings) {
     ProtobufVersion.check();
-    return create(SystemThreads.of(system), settings);
+    return create(SystemThreads.of(system), settings, null);
   }
 
-  static SampoClient create(OwnSystem own) {
-    return create(own, ClientSettings.of(own.config()));
+  static SampoClient create(OwnSystem own, @Nullable ClientContext tls) {
+    return create(own, ClientSettings.of(own.config()), tls);
   }
 
-  private static SampoClient create(ClientHost host, ClientSettings settings) {
+  private static SampoClient create(
+      ClientHost host, ClientSettings settings, @Nullable ClientContext tls) {
     var client =
         settings.endpoints().isEmpty()
             ? new SampoClient(host, settings, overRemoting(host.system(), settings))
-            : SampoClient.overGrpc(host, settings);
+            : SampoClient.overGrpc(host, settings, tls);
     closeWith(host.system(), new WeakReference<>(client.inner().calls()));
     return client;
   }
@@ -95,6 +99,18 @@ final class WithPekko {
     return Source.<Updates<T>, T>unfoldAsync(
             run, same -> run.next().thenApply(update -> Optional.of(Pair.create(run, update))))
         .alsoTo(Sink.onComplete(end -> run.close()));
+  }
+
+  static Source<KeyValue, NotUsed> leaders(Source<WatchUpdate, NotUsed> queue) {
+    return queue.statefulMapConcat(() -> {
+      var candidates = new Candidates();
+      return candidates::apply;
+    });
+  }
+
+  static <K, V> Source<KeySpace.Change<K, V>, NotUsed> changes(
+      Source<WatchUpdate, NotUsed> updates, KeySpace<K, V> space) {
+    return updates.mapConcat(space::changes);
   }
 
   /// Runs a source, and passes its elements to a callback.

@@ -19,8 +19,9 @@
 /// | `WithPekko` | sources, and clients in actor systems |
 /// | `KeyUpdates` | combines the concurrent updates of a key |
 /// | `InnerClient` | the requests of sessions and of their locks |
-/// | `LockCall`, `SessionQueues` | one call of a recipe; all those of a session |
-/// | `LockWaiter`, `Candidates` | the keys of locks, semaphores and elections |
+/// | `LockCall`, `LockWaiter` | one call of a recipe; its place in a queue |
+/// | `QueueWrites`, `TurnSearch` | the writes and the reads of that place |
+/// | `Candidates` | the leader of an election, for those who watch it |
 /// | `HeldKeys`, `OrphanedKeys` | owners without a key, and keys without an owner |
 /// | `ClientCalls` | the requests in flight |
 /// | `ClientCall`, `CallOutcome` | one request in flight, with its retries; how it ends |

@@ -20,10 +20,14 @@ import java.util.concurrent.locks.Lock;
 /// - Threads get the lock in the order of their arrival at the members. All locks of one session
 ///   with the same name are the same lock.
 /// - A wait that times out or is interrupted leaves the queue.
+/// - A thread that waits runs no other task, also in a `ForkJoinPool`.
+/// - No other thread takes the lock away by closing the session or the client: the session lives on
+///   until the last [#unlock].
 /// - A thread **loses** the lock when its session ends or its key is deleted. That completes
-///   [#lost], and is logged unless the application has closed the session. Then [#fence], each
-///   further acquisition and the last [#unlock] throw a [LockLostException]. After that `unlock`,
-///   the thread can lock again.
+///   [#lost], and is logged unless the thread has closed the session. Then [#fence] and the last
+///   [#unlock] throw a [LockLostException].
+/// - The thread's next acquisition throws one too, unless an exception or [#isHeldByCurrentThread]
+///   has told it of the loss. Once it is told, it locks anew, whether or not it has unlocked.
 ///
 /// The methods that acquire the lock throw a `sampo.client.ClientException` if the session or the
 /// client is closed, and a `sampo.etcd.EtcdException` if the members reject the request, for
@@ -39,26 +43,31 @@ public interface FencedLock extends Lock {
   @Override
   void lockInterruptibly() throws InterruptedException;
 
-  /// Gets the lock if it is free, which takes a request. If no member responds within the timeout
-  /// of the client, it throws the failure of that request.
+  /// Gets the lock if it is free, which takes a request, and writes nothing otherwise. If no member
+  /// responds within the timeout of the client, it throws the failure of that request.
   ///
   /// @return false if another thread has the lock or waits for it
   @Override
   boolean tryLock();
 
-  /// Waits for other owners for at most this time. A free lock is granted however short the time
-  /// is.
+  /// Waits for other owners for at most this time, and ends within a twentieth more.
   ///
-  /// While no member responds, it retries until the timeout of the client is over too (or, with
-  /// `sampo.client.strict-lock-timeout`, only this time), and then throws as [#tryLock()] does.
+  /// A free lock is granted however short the time is. So unless all members are unreachable, the
+  /// call waits `sampo.client.knock-timeout` (1 s) for their response; and the timeout of the
+  /// client until the first session has opened. `sampo.client.strict-lock-timeout` turns that off.
+  /// Without a response, it throws as [#tryLock()] does.
+  ///
+  /// A thread that polls writes only once for each owner: after a wait has failed, one that is no
+  /// longer takes its place in the order only when that owner has gone.
   ///
   /// @return false if, by the last response of a member, another thread has the lock or waits for
   ///   it
   @Override
   boolean tryLock(long time, TimeUnit unit) throws InterruptedException;
 
-  /// Undoes one acquisition. The last one blocks until the lock is free, at most for the timeout of
-  /// the client; after that the client goes on trying.
+  /// Undoes one acquisition. The last one blocks until the lock is free, for less than the timeout
+  /// of the client; after that the client goes on trying. It also does so, with a warning, if the
+  /// members reject the release.
   ///
   /// @throws LockLostException from the last one, if the lock was lost
   /// @throws IllegalMonitorStateException if this thread has not acquired the lock

@@ -12,7 +12,7 @@ import java.util.Optional;
 public interface LeaderLatch extends AutoCloseable {
 
   /// Learns of each leadership. Its methods are called in turns, one at a time, beginning with
-  /// [#gained].
+  /// [#gained]. They wait for no other callback of the client.
   interface Listener {
 
     /// This candidate has become the leader. Start the work on another thread: [#lost] waits for
@@ -41,8 +41,8 @@ public interface LeaderLatch extends AutoCloseable {
 
   /// Leaves the election. A leader resigns when its [Listener#lost] has returned, so that the next
   /// one begins after that. This method blocks until that return or an interrupt, and then for the
-  /// resignation, at most for the timeout of the client. Within the listener it does not block. It
-  /// throws nothing, and a second call is harmless.
+  /// resignation. In an outage, all latches and sessions of a client share one timeout for that.
+  /// Within the listener it does not block. It throws nothing, and a second call is harmless.
   @Override
   void close();
 }

@@ -4,6 +4,7 @@
 /// |---|---|---|
 /// | [FencedLock] | a reentrant `Lock` among processes | `session.reentrantLock(name)` |
 /// | [LeaderLatch] | a candidate that stands until it is closed | `session.leaderLatch(...)` |
+/// | [Leader] | who leads, for any process | `client.leader(name)` |
 /// | [PrefixCache] | a local view of some keys | `keySpace.cache()` |
 /// | [Fence] | the proof of one ownership | a lock or a latch |
 /// | [LockLostException] | the news that a lock was lost | a lock |

@@ -17,9 +17,11 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /// Resolves host names with underscores for gRPC, whose own resolver refuses them. Docker Swarm
-/// gives such names to services.
+/// gives such names to services. It resolves all names if gRPC does not find its own resolver, as
+/// in a shaded jar that has kept only one of the files in `META-INF/services` with the same name.
 public final class HostNameResolver extends NameResolverProvider {
 
+  private static final String DNS = "dns";
   private static final String SCHEME = "host-name";
 
   static {
@@ -34,7 +36,8 @@ public final class HostNameResolver extends NameResolverProvider {
   public static String target(String address) {
     // The address becomes the path of a URI, where the brackets of IPv6 must be escaped.
     String path = address.replace("[", "%5B").replace("]", "%5D");
-    return (address.indexOf('_') < 0 ? "dns" : SCHEME) + ":///" + path;
+    boolean hasDns = NameResolverRegistry.getDefaultRegistry().getProviderForScheme(DNS) != null;
+    return (hasDns && address.indexOf('_') < 0 ? DNS : SCHEME) + ":///" + path;
   }
 
   @Override

@@ -5,6 +5,7 @@ import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
@@ -65,6 +66,11 @@ public record ClientContext(List<KeyManager> keys, TrustManager trust) {
         new Reloaded<>(
             List.of(certificate, key),
             read -> (X509ExtendedKeyManager) read.credentials(certificate, key).keyManagers()[0]));
+  }
+
+  /// A key manager that asks for the present one at each handshake.
+  public static X509ExtendedKeyManager current(Supplier<X509ExtendedKeyManager> keys) {
+    return new ClientKeys(keys);
   }
 
   /// The common name in a certificate; empty if it has none.

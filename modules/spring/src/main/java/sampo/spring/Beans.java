@@ -1,50 +1,56 @@
 package sampo.spring;
 
+import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
-import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
+import org.springframework.boot.ssl.SslBundles;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Condition;
-import org.springframework.context.annotation.ConditionContext;
-import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.ConfigurableEnvironment;
-import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.integration.support.locks.LockRegistry;
 import sampo.client.RenewingSession;
 import sampo.client.SampoClient;
 
 /// The components of [SampoAutoConfiguration] that are the same for each version of Spring Boot.
+///
+/// A mock of the client returns no session. So the beans that need one start without it.
 final class Beans {
 
   private Beans() {}
 
   @Configuration(proxyBeanMethods = false)
-  @Conditional(WithoutPekko.Absent.class)
-  static final class WithoutPekko {
+  static final class Closing {
+    @Bean
+    static ClosingOrder closingOrderOfSampo(ConfigurableApplicationContext context) {
+      return new ClosingOrder(context);
+    }
+  }
 
-    /// The condition that reflection cannot list the methods of the client.
-    static final class Absent implements Condition {
-      @Override
-      public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-        return MissingPekkoAnalyzer.errorOfListing(SampoClient.class).isPresent();
-      }
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnBooleanProperty(name = "sampo.latches-follow-context", matchIfMissing = true)
+  static final class Latches {
+    @Bean
+    static LatchLifeCycle lifeCycleOfSampoLatches() {
+      return new LatchLifeCycle();
     }
 
     @Bean
-    static BeanDefinitionRegistryPostProcessor sampoLaziness() {
-      return beans -> UninspectedSingletons.settleLaziness((ConfigurableListableBeanFactory) beans);
+    static SmartLifecycle startOfSampoLatches(LatchLifeCycle latches) {
+      return latches.starter();
     }
 
     @Bean
-    static BeanFactoryPostProcessor sampoSingletons() {
-      return UninspectedSingletons::adopt;
+    static SmartLifecycle stopOfSampoLatches(LatchLifeCycle latches) {
+      return latches.stopper();
     }
   }
 
@@ -52,8 +58,13 @@ final class Beans {
   @ConditionalOnMissingBean(SampoClient.class)
   static final class Client {
     @Bean
-    SampoClient sampoClient(SampoProperties properties, ConfigurableEnvironment environment) {
-      return Clients.connect(properties, environment);
+    SampoClient sampoClient(
+        SampoProperties properties,
+        ConfigurableEnvironment environment,
+        ObjectProvider<SslBundles> bundles,
+        ObjectProvider<SampoClientBuilderCustomizer> customizers) {
+      return Clients.connect(
+          properties, environment, bundles.getIfUnique(), customizers.orderedStream().toList());
     }
   }
 
@@ -73,8 +84,9 @@ final class Beans {
   static final class Locks {
     @Bean
     @ConditionalOnMissingBean
-    LockRegistry sampoLockRegistry(RenewingSession session, SampoProperties properties) {
-      return new SampoLockRegistry(session, properties.lockPrefix());
+    LockRegistry sampoLockRegistry(
+        ObjectProvider<RenewingSession> session, SampoProperties properties) {
+      return new SampoLockRegistry(session.getIfAvailable(), properties.lockPrefix());
     }
   }
 
@@ -101,11 +113,20 @@ final class Beans {
 
     @Bean
     @ConditionalOnSingleCandidate(RenewingSession.class)
-    MeterBinder sampoSessionMetrics(RenewingSession session) {
-      return registry ->
-          Gauge.builder("sampo.client.session.alive", session, own -> own.isAlive() ? 1 : 0)
-              .description("1 while this process has a session, which its locks need")
-              .register(registry);
+    MeterBinder sampoSessionMetrics(ObjectProvider<RenewingSession> session) {
+      return registry -> session.ifAvailable(own -> bind(own, registry));
+    }
+
+    private static void bind(RenewingSession session, MeterRegistry registry) {
+      Gauge.builder("sampo.client.session.alive", session, own -> own.isAlive() ? 1 : 0)
+          .description("1 while this process has a session, which its locks need")
+          .register(registry);
+      Gauge.builder("sampo.client.locks.held", session, own -> (double) own.heldLocks())
+          .description("The locks and leaderships that this process has")
+          .register(registry);
+      FunctionCounter.builder("sampo.client.locks.lost", session, own -> (double) own.lostLocks())
+          .description("The locks and leaderships that this process has lost")
+          .register(registry);
     }
   }
 }

@@ -1,16 +1,21 @@
 package sampo.spring;
 
 import com.typesafe.config.ConfigFactory;
-import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.ssl.SslBundles;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.StandardEnvironment;
 import sampo.client.ClientException;
@@ -24,12 +29,19 @@ import sampo.util.text.Verbatim;
 final class Clients {
 
   private static final String CLIENT = "sampo.client";
+  private static final Pattern TIME = Pattern.compile(".*(timeout|pause)");
+  private static final Pattern ISO_DURATION =
+      Pattern.compile("(?i)PT(?=\\d)(\\d{1,6}H)?(\\d{1,6}M)?(\\d{1,6}(\\.\\d{1,9})?S)?");
 
   private Clients() {}
 
   /// @throws InvalidSettings with the name of the property that is missing or invalid
-  static SampoClient connect(SampoProperties properties, ConfigurableEnvironment environment) {
-    if (properties.endpoints().stream().allMatch(String::isBlank)) {
+  static SampoClient connect(
+      SampoProperties properties,
+      ConfigurableEnvironment environment,
+      @Nullable SslBundles bundles,
+      List<SampoClientBuilderCustomizer> customizers) {
+    if (customizers.isEmpty() && properties.endpoints().stream().allMatch(String::isBlank)) {
       throw new InvalidSettings(
           "sampo.endpoints is not set: set it to the client ports of members of Sampo or etcd,"
               + " such as 10.0.0.1:2379,10.0.0.2:2379");
@@ -39,9 +51,11 @@ final class Clients {
     for (var name : settings(properties, environment)) {
       binder
           .bind(ConfigurationPropertyName.adapt(name, '.'), Bindable.of(String.class))
-          .ifBound(value -> builder.setting(name, value));
+          .ifBound(value -> builder.setting(name, typed(name, value)));
     }
     apply(properties, builder);
+    ClientTls.apply(properties, bundles, builder);
+    customizers.forEach(customizer -> customizer.customize(builder));
     doubts(environment).forEach(LoggerFactory.getLogger(Clients.class)::warn);
     try {
       return builder.connect();
@@ -50,6 +64,18 @@ final class Clients {
     } catch (InvalidTls invalid) {
       throw new InvalidSettings("sampo.tls: " + invalid.getMessage());
     }
+  }
+
+  /// Spring also writes durations as ISO 8601 does, which the client's settings cannot.
+  private static Object typed(String name, String value) {
+    return TIME.matcher(name).matches() && ISO_DURATION.matcher(value).matches()
+        ? Duration.parse(value)
+        : value;
+  }
+
+  /// A name as Spring compares it: `attemptTimeout` and `attempt_timeout` are `attempt-timeout`.
+  private static String relaxed(String name) {
+    return name.replaceAll("[-_]", "").toLowerCase(Locale.ROOT);
   }
 
   /// One line for each password that may not be the one in the application's file. YAML reads
@@ -78,12 +104,14 @@ final class Clients {
         .withOnlyPath(CLIENT)
         .entrySet()
         .forEach(setting -> names.add(setting.getKey()));
+    var known = names.stream().map(Clients::relaxed).collect(Collectors.toSet());
     var variables =
         environment
             .getPropertySources()
             .get(StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME);
     properties.client().keySet().stream()
         .map(name -> CLIENT + "." + name)
+        .filter(name -> !known.contains(relaxed(name)))
         .filter(name -> variables == null || !variables.containsProperty(name))
         .forEach(names::add);
     return names;
@@ -96,13 +124,6 @@ final class Clients {
     }
     if (!properties.user().isEmpty()) {
       builder.user(properties.user(), properties.password());
-    }
-    var tls = properties.tls();
-    if (!tls.cacert().isEmpty()) {
-      builder.trustedCertificates(Path.of(tls.cacert()));
-    }
-    if (!tls.cert().isEmpty()) {
-      builder.clientCertificate(Path.of(tls.cert()), Path.of(tls.key()));
     }
   }
 }

@@ -6,6 +6,7 @@ import sampo.client.SampoClient;
 import sampo.etcd.EtcdError;
 import sampo.etcd.EtcdException;
 import sampo.util.threads.Failures;
+import sampo.util.threads.Waits;
 
 /// Finds out whether a client reaches a cluster that has a quorum, by a linearizable read as that
 /// of `etcdctl endpoint health`. The user needs no permission for the key: members of Sampo and of
@@ -20,12 +21,13 @@ final class QuorumCheck {
 
   /// Blocks for the read, and returns the reason if it does not prove a quorum.
   Optional<Throwable> failure() {
-    return client
-        .get("health")
-        .handle((read, failure) -> Optional.ofNullable(failure).map(Failures::cause))
-        .toCompletableFuture()
-        .join()
-        .filter(failure -> !isDenied(failure));
+    var outcome =
+        client
+            .get("health")
+            .handle((read, failure) -> Optional.ofNullable(failure).map(Failures::cause))
+            .toCompletableFuture();
+    Waits.uninterruptibly(outcome);
+    return outcome.join().filter(failure -> !isDenied(failure));
   }
 
   private static boolean isDenied(Throwable failure) {

@@ -1,6 +1,7 @@
 package sampo.spring;
 
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 import org.springframework.integration.support.locks.LockRegistry;
 import sampo.client.RenewingSession;
 import sampo.coordination.FencedLock;
@@ -12,10 +13,11 @@ import sampo.coordination.FencedLock;
 /// could not be a bean with version 6.
 final class SampoLockRegistry implements LockRegistry {
 
-  private final RenewingSession session;
+  private final @Nullable RenewingSession session;
   private final String prefix;
 
-  SampoLockRegistry(RenewingSession session, String prefix) {
+  /// @param session null if the client is a mock
+  SampoLockRegistry(@Nullable RenewingSession session, String prefix) {
     this.session = session;
     this.prefix = prefix;
   }
@@ -23,6 +25,10 @@ final class SampoLockRegistry implements LockRegistry {
   /// A lock waits for all keys below its name, so the slashes of a key are escaped.
   @Override
   public FencedLock obtain(Object key) {
+    if (session == null) {
+      throw new IllegalStateException(
+          "the client has returned no session: if it is a mock, mock the LockRegistry too");
+    }
     return session.reentrantLock(prefix + text(key).replace("%", "%25").replace("/", "%2F"));
   }
 

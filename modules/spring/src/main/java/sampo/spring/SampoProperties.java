@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
@@ -15,6 +16,7 @@ import sampo.config.InvalidSettings;
 /// variable or a system property.
 @ConfigurationProperties(prefix = "sampo", ignoreUnknownFields = false)
 record SampoProperties(
+    @DefaultValue("true") boolean enabled,
     @DefaultValue List<String> endpoints,
     @Nullable Duration timeout,
     @DefaultValue("30s") @DurationUnit(ChronoUnit.SECONDS) Duration sessionTtl,
@@ -22,6 +24,8 @@ record SampoProperties(
     @DefaultValue("") String user,
     @DefaultValue("") String password,
     @DefaultValue Tls tls,
+    @DefaultValue Ssl ssl,
+    @DefaultValue("true") boolean latchesFollowContext,
     @DefaultValue("locks/") String lockPrefix,
     @DefaultValue Map<String, String> client) {
 
@@ -30,7 +34,14 @@ record SampoProperties(
   record Tls(
       @DefaultValue("") String cacert,
       @DefaultValue("") String cert,
-      @DefaultValue("") String key) {}
+      @DefaultValue("") String key) {
+
+    Stream<String> locations() {
+      return Stream.of(cacert, cert, key).filter(location -> !location.isEmpty());
+    }
+  }
+
+  record Ssl(@DefaultValue("") String bundle) {}
 
   SampoProperties {
     requirePositive("sampo.timeout", timeout);
@@ -41,6 +52,9 @@ record SampoProperties(
     }
     if (tls.cert().isEmpty() != tls.key().isEmpty()) {
       throw new InvalidSettings("set both sampo.tls.cert and sampo.tls.key, or neither");
+    }
+    if (!ssl.bundle().isEmpty() && tls.locations().findAny().isPresent()) {
+      throw new InvalidSettings("set either sampo.ssl.bundle or sampo.tls, and not both");
     }
     if (lockPrefix.isEmpty()) {
       throw new InvalidSettings(

@@ -1,5 +1,5 @@
-/// The starter for Spring Boot 3.5 and 4. It has no public classes: applications use the properties
-/// and the beans that `docs/guides/spring.md` describes.
+/// The starter for Spring Boot 3.5 and 4. Applications use the properties and the beans that
+/// `docs/guides/spring.md` describes, and [SampoClientBuilderCustomizer].
 @NullMarked
 package sampo.spring;
 

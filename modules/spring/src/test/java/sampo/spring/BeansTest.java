@@ -95,6 +95,29 @@ final class BeansTest {
   }
 
   @Test
+  void aPropertySwitchesTheStarterOff() {
+    member
+        .application()
+        .withPropertyValues("sampo.enabled=false", "sampo.endpoints=")
+        .run(context -> assertThat(context).doesNotHaveBean(SampoClient.class));
+  }
+
+  @Test
+  void aCustomizerOverridesTheProperties() {
+    SampoClientBuilderCustomizer customizer =
+        builder -> builder.endpoints(member.endpoint()).timeout(Duration.ofMillis(100));
+    member
+        .application()
+        .withPropertyValues("sampo.endpoints=", "sampo.timeout=1h")
+        .withBean(SampoClientBuilderCustomizer.class, () -> customizer)
+        .run(context ->
+            assertThat(context.getBean(SampoClient.class).get("a"))
+                .failsWithin(Duration.ofMinutes(1))
+                .withThrowableThat()
+                .withMessageContaining(member.endpoint()));
+  }
+
+  @Test
   void aKeyWhoseTextMayDifferBetweenProcessesIsRejected() {
     member
         .application()

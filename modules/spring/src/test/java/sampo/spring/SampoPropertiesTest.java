@@ -52,9 +52,15 @@ final class SampoPropertiesTest {
           sampo.password=secret            | without sampo.user
           sampo.tls.key=key.pem            | both sampo.tls.cert and sampo.tls.key
           sampo.tls.cacert=absent.pem      | absent.pem
+          sampo.tls.cacert=classpath:no.pem | no.pem
+          sampo.ssl.bundle=absent          | sampo.ssl.bundle absent
+          sampo.client.atemptTimeout=1s    | no setting "sampo.client.atemptTimeout"
           sampo.lock-prefix=               | sampo.lock-prefix is empty
           sampo.client.atempt-timeout=1s   | no setting "sampo.client.atempt-timeout"
           sampo.client.attempt-timeout=now | attempt-timeout
+          sampo.client.maxInFlight=0       | max-in-flight must be positive
+          sampo.client.max_in_flight=0     | max-in-flight must be positive
+          sampo.client.attemptTimeout=PT0S | times and max-in-flight must be positive
           sampo.client.max-in-flight=0     | max-in-flight must be positive
           """)
   void theReportOfAWrongPropertyNamesIt(String property, String report) {

@@ -125,6 +125,15 @@ public record LockQueue(String name, String kind, int places, long call, boolean
     return enter.build();
   }
 
+  /// As [#enter], but it writes only if the queue is empty. Otherwise its responses are the same as
+  /// for a key that exists, except that the first one may be empty.
+  public TxnRequest enterIfEmpty(long lease, ByteString value) {
+    var enter = enter(lease, value).toBuilder();
+    var prefix = LockRecipe.prefixOf(utf8(name));
+    enter.getCompareBuilder(0).setKey(prefix).setRangeEnd(KeyRange.endOfPrefix(prefix));
+    return enter.build();
+  }
+
   /// The key that a new one must wait for, if the response to [#enter] names it.
   public Optional<Obstacle> obstacleIn(TxnResponse entered) {
     if (entered.getResponsesCount() < 3) {
@@ -153,6 +162,19 @@ public record LockQueue(String name, String kind, int places, long call, boolean
   public CompletionStage<Found> search(
       ByteString own, long revision, Function<RangeRequest, CompletionStage<RangeResponse>> read) {
     return new Search(own, revision, read).before(revision + 1);
+  }
+
+  /// Finds out whether a key that is created now would have to wait.
+  public CompletionStage<Found> searchForNewKey(
+      Function<RangeRequest, CompletionStage<RangeResponse>> read) {
+    return search(ByteString.EMPTY, Long.MAX_VALUE - 1, read);
+  }
+
+  /// A watch for the deletion of one key.
+  ///
+  /// @param seen the revision at which the key existed
+  public static WatchCreateRequest deletionOf(ByteString key, long seen) {
+    return obstacle(key, key, ByteString.EMPTY, seen).deletion();
   }
 
   /// Reads the older keys in pages, the youngest first, until the outcome is certain.

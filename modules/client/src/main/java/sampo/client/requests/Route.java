@@ -1,8 +1,10 @@
 package sampo.client.requests;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import sampo.client.transport.MemberConnection;
@@ -18,6 +20,18 @@ public interface Route extends AutoCloseable {
   ///
   /// @return completes with whether one was found; never fails
   CompletionStage<Boolean> search();
+
+  /// Whether [#hangs] can ever be true.
+  default boolean hasOthers() {
+    return false;
+  }
+
+  /// Checks all members, and marks one as unreachable if it is silent while another responds.
+  ///
+  /// @return completes within `patience` with whether it was marked; never fails
+  default CompletionStage<Boolean> hangs(MemberConnection connection, Duration patience) {
+    return CompletableFuture.completedStage(false);
+  }
 
   /// Ends what members keep for a watch, which sends no more requests.
   void endWatch(long watch);

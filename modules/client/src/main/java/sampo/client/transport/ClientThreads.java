@@ -1,13 +1,16 @@
 package sampo.client.transport;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -20,15 +23,25 @@ import sampo.util.time.Time;
 ///   application.
 /// - [CallbackThreads] run the code of the application: what follows the stages that it gets, and
 ///   its observers.
+/// - [#recipes] run the code that tells an application of a loss, and the listeners of latches and
+///   caches. Each such task gets a thread at once, so it waits neither for callbacks nor for
+///   others.
 public final class ClientThreads {
 
   /// The longest wait for callbacks that are still running at the end.
   private static final Duration THREADS_TIMEOUT = Duration.ofSeconds(2);
 
+  /// The longest delay of one timer. Pekko's scheduler rejects those above 2^31 ticks.
+  public static final Duration LONGEST_TIMER = Duration.ofDays(1);
+
+  private static final int MOST_RECIPE_THREADS = 1000;
+  private static final Duration IDLE = Duration.ofSeconds(10);
+
   private final String name;
   private final Executor own;
   private final Time time;
   private final CallbackThreads callbacks;
+  private final ThreadPoolExecutor recipes;
   private final Set<Runnable> pauses = ConcurrentHashMap.newKeySet();
   private volatile boolean isEnded;
 
@@ -40,6 +53,15 @@ public final class ClientThreads {
     this.own = own;
     this.callbacks =
         new CallbackThreads(factory(name + "-sampo-callbacks", application), time, own);
+    this.recipes =
+        new ThreadPoolExecutor(
+            0,
+            MOST_RECIPE_THREADS,
+            IDLE.toNanos(),
+            TimeUnit.NANOSECONDS,
+            new SynchronousQueue<>(),
+            factory(name + "-sampo-recipes", application),
+            (task, fullOrEnded) -> callbacks.execute(task));
   }
 
   /// A pool starts a thread from whichever caller needs one first, but that thread serves all
@@ -64,6 +86,7 @@ public final class ClientThreads {
   void end() {
     isEnded = true;
     pauses.forEach(Runnable::run);
+    recipes.shutdown();
     callbacks.close();
   }
 
@@ -97,11 +120,38 @@ public final class ClientThreads {
     return callbacks;
   }
 
+  /// Runs code of the application that must not wait, and may block.
+  public Executor recipes() {
+    return recipes;
+  }
+
   /// Runs a step of the client once.
   ///
   /// @throws IllegalStateException if the host has ended
   public Time.Timer after(Duration delay, Runnable step) {
     return time.schedule(delay, own, step);
+  }
+
+  /// Completes after a time of any length; never if the actor system ends before. Cancelling it
+  /// frees the timer.
+  public CompletableFuture<Void> countDown(Duration time) {
+    var over = new CompletableFuture<Void>();
+    countDown(time, over);
+    return over;
+  }
+
+  private void countDown(Duration time, CompletableFuture<Void> over) {
+    if (time.compareTo(Duration.ZERO) <= 0) {
+      over.complete(null);
+      return;
+    }
+    var step = Collections.min(List.of(time, LONGEST_TIMER));
+    try {
+      var timer = after(step, () -> countDown(time.minus(step), over));
+      over.whenComplete((passed, cancelled) -> timer.cancel());
+    } catch (IllegalStateException systemEnded) {
+      // The end of the actor system closes the client, which ends all that waits.
+    }
   }
 
   /// Completes after a time, or when the host ends. Completing it earlier frees the timer.
@@ -124,9 +174,17 @@ public final class ClientThreads {
 
   /// A stage for the application, from one of the client.
   public <T> CompletionStage<T> deliver(CompletionStage<T> inside) {
+    return deliver(inside, callbacks);
+  }
+
+  /// As [#deliver], for the news of a loss.
+  public <T> CompletionStage<T> signal(CompletionStage<T> inside) {
+    return deliver(inside, recipes);
+  }
+
+  private static <T> CompletionStage<T> deliver(CompletionStage<T> inside, Executor threads) {
     var heard = new CompletableFuture<T>();
-    inside.whenComplete(
-        (value, failure) -> callbacks.execute(() -> complete(heard, value, failure)));
+    inside.whenComplete((value, failure) -> threads.execute(() -> complete(heard, value, failure)));
     return heard;
   }
 

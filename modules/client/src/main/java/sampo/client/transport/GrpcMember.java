@@ -3,15 +3,9 @@ package sampo.client.transport;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.CallOptions;
-import io.grpc.Channel;
 import io.grpc.ChannelCredentials;
 import io.grpc.ClientCall;
-import io.grpc.ClientInterceptor;
-import io.grpc.ConnectivityState;
-import io.grpc.Context;
-import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
-import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -55,34 +49,10 @@ public final class GrpcMember
   private static final Metadata.Key<String> HAS_LEADER =
       Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
-  /// The time without a sign of life after which gRPC checks a connection that has calls. etcd
-  /// closes connections that are checked more often than every 5 s.
-  private static final Duration PING_AFTER = Duration.ofSeconds(10);
-
-  /// The time for the answer to that. Then the client connects again, which is faster than to wait
-  /// for the next repetition of TCP after a long failure of the network.
-  private static final Duration PING_TIMEOUT = Duration.ofSeconds(5);
-
   private static final Pattern VERSION = Pattern.compile("(\\d{1,3})\\.(\\d{1,3})\\.(\\d{1,5}).*");
 
-  /// A call would otherwise end with the gRPC context of the thread that starts it, which a server
-  /// cancels after its response, and would have its deadline and its values.
-  private static final ClientInterceptor DETACHED =
-      new ClientInterceptor() {
-        @Override
-        public <Q, R> ClientCall<Q, R> interceptCall(
-            MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
-          var callers = Context.ROOT.attach();
-          try {
-            return next.newCall(method, options);
-          } finally {
-            Context.ROOT.detach(callers);
-          }
-        }
-      };
-
   private final String url;
-  private final ManagedChannel channel;
+  private final MemberChannels channels;
   private final ClientThreads threads;
   private final GrpcWatches watches;
 
@@ -102,33 +72,14 @@ public final class GrpcMember
     this.threads = threads;
     this.watches = watches;
     boolean hasTls = hasTls(url);
-    this.channel =
-        Grpc.newChannelBuilder(
-                HostNameResolver.target(url.substring(hasTls ? HTTPS.length() : plainPrefix(url))),
-                hasTls ? tls(files.get()) : InsecureChannelCredentials.create())
-            .disableRetry()
-            .disableServiceConfigLookUp()
-            .maxInboundMessageSize(Integer.MAX_VALUE)
-            .keepAliveTime(PING_AFTER.toSeconds(), TimeUnit.SECONDS)
-            .keepAliveTimeout(PING_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
-            .executor(threads.own())
-            .intercept(DETACHED)
-            .build();
+    var target = HostNameResolver.target(url.substring(hasTls ? HTTPS.length() : plainPrefix(url)));
+    var credentials = hasTls ? tls(files.get()) : InsecureChannelCredentials.create();
+    this.channels = new MemberChannels(target, credentials, threads.own());
   }
 
   /// Runs a step whenever an established connection ends, until this member is closed.
   public void atLostConnection(Runnable step) {
-    var state = channel.getState(false);
-    if (state != ConnectivityState.SHUTDOWN) {
-      channel.notifyWhenStateChanged(
-          state,
-          () -> {
-            if (state == ConnectivityState.READY) {
-              step.run();
-            }
-            atLostConnection(step);
-          });
-    }
+    channels.atLostConnection(step);
   }
 
   public static boolean hasTls(String url) {
@@ -158,8 +109,8 @@ public final class GrpcMember
             threads.own())
         .thenCompose(asked -> asked)
         .handle((answer, failure) -> {
+          channels.resetConnectBackoff();
           if (failure != null) {
-            channel.resetConnectBackoff();
             return GrpcFailures.explain(failure, timeout);
           }
           return stateOf(answer);
@@ -241,7 +192,7 @@ public final class GrpcMember
         learnVersion(token, timeout);
       }
       var headers = headers(token, true);
-      return watches.next(this, channel, headers, WatchPoll.parseFrom(request), timeout);
+      return watches.next(this, channels, headers, WatchPoll.parseFrom(request), timeout);
     } catch (InvalidProtocolBufferException malformed) {
       throw new IllegalArgumentException(malformed);
     }
@@ -329,7 +280,11 @@ public final class GrpcMember
       Duration total) {
     var answer = new CompletableFuture<AskProtocol.Answer>();
     var sent = new SentCall(threads.time(), threads.own());
-    var call = channel.newCall(method, within(total).withStreamTracerFactory(sent));
+    boolean isUrgent = method == GrpcMethods.KEEP_ALIVE || method == GrpcMethods.STATUS;
+    var call =
+        channels
+            .forRequest(isUrgent, answer)
+            .newCall(method, within(total).withStreamTracerFactory(sent));
     call.start(
         new ClientCall.Listener<>() {
           @Override
@@ -403,7 +358,7 @@ public final class GrpcMember
 
   @Override
   public void close() {
-    channel.shutdownNow();
+    channels.close();
   }
 
   @Override

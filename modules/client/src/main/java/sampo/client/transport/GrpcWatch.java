@@ -315,7 +315,7 @@ final class GrpcWatch extends ClientCall.Listener<WatchResponse> {
     }
   }
 
-  /// Ends the stream because the application has ended its watch.
+  /// Ends the stream, and completes the request without events. The next one opens another stream.
   void finish() {
     CompletableFuture<AskProtocol.Answer> request;
     synchronized (this) {

@@ -1,6 +1,5 @@
 package sampo.client.transport;
 
-import io.grpc.Channel;
 import io.grpc.Metadata;
 import java.time.Duration;
 import java.util.Map;
@@ -21,7 +20,7 @@ public final class GrpcWatches implements AutoCloseable {
   /// revision.
   CompletionStage<AskProtocol.Answer> next(
       GrpcWatch.Member member,
-      Channel channel,
+      MemberChannels channels,
       Metadata headers,
       WatchPoll poll,
       Duration timeout) {
@@ -31,7 +30,9 @@ public final class GrpcWatches implements AutoCloseable {
       if (open != null) {
         open.close();
       }
-      open = GrpcWatch.open(member, channel, headers, poll);
+      var stream = channels.forWatch();
+      open = GrpcWatch.open(member, stream, headers, poll);
+      stream.ifRefused(member, open::finish);
       streams.put(watch, open);
     }
     return open.next(poll, timeout);

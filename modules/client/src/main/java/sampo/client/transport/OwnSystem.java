@@ -3,9 +3,6 @@ package sampo.client.transport;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -14,6 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sampo.remoting.SealedConfig;
 import sampo.tls.InvalidTls;
+import sampo.util.threads.Waits;
 
 /// The actor system of a client whose application does not know Pekko. It ends with the client, and
 /// only then. Its threads do not keep the JVM alive.
@@ -82,15 +80,13 @@ public final class OwnSystem implements ClientHost {
     }
     system.terminate();
     try {
-      system
-          .getWhenTerminated()
-          .toCompletableFuture()
-          .get(SYSTEM_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
-      threads.join();
+      if (Waits.interruptibly(system.getWhenTerminated(), SYSTEM_TIMEOUT)) {
+        threads.join();
+      } else {
+        LOGGER.warn("the threads of the closed client {} are still running", system.name());
+      }
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-    } catch (ExecutionException | TimeoutException stuck) {
-      LOGGER.warn("the threads of the closed client {} are still running", system.name(), stuck);
     }
   }
 }

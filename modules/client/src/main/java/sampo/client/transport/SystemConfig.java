@@ -8,6 +8,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import sampo.config.InvalidSettings;
 
 /// The configuration of an actor system that a client runs in.
 public final class SystemConfig {
@@ -52,6 +53,15 @@ public final class SystemConfig {
         .withFallback(reference(loader));
   }
 
+  private static Config ownDefaults() {
+    if (!reference(loader()).root().containsKey("sampo")) {
+      throw new InvalidSettings(
+          "no reference.conf on the class path has the settings of Sampo. A shaded jar must append"
+              + " all files of that name: add Maven's AppendingTransformer, or Gradle's append()");
+    }
+    return defaults(loader());
+  }
+
   /// System properties override nothing here, but the `reference.conf` of a library may refer to
   /// one.
   private static Config reference(ClassLoader loader) {
@@ -94,13 +104,13 @@ public final class SystemConfig {
   /// For an actor system that only the client knows of. It depends on no file and no system
   /// property of the application.
   static Config own(Config settings) {
-    return withSection(withTransport(settings.withFallback(defaults(loader())).resolve()));
+    return withSection(withTransport(settings.withFallback(ownDefaults()).resolve()));
   }
 
   /// Whether the client or Pekko has a setting, which is named as in `reference.conf`.
   public static boolean isKnown(String path) {
     var name = path.startsWith(SECTION + ".") ? path.substring(CLIENT.length() + 1) : path;
-    return defaults(loader()).resolve().hasPathOrNull(name);
+    return ownDefaults().resolve().hasPathOrNull(name);
   }
 
   /// Warns of settings for a separate actor system if the client runs in another one.

@@ -6,6 +6,7 @@
 /// | `ClientHost` | their source: `SystemThreads`, `OwnSystem` or, without Pekko, `OwnThreads` |
 /// | `MemberConnection` | one member: whether it is reachable |
 /// | `RemotingMember`, `GrpcMember`, `GrpcMethods`, `GrpcWatch` | the ways to a member |
+/// | `MemberChannels`, `WatchChannel` | the connections to an endpoint, and their streams |
 /// | `CallDeadline` | the timeouts of a request and of its attempts |
 /// | `ChunkedResponse` | a response that is larger than a message of remoting |
 /// | `PeerPortCheck`, `GrpcFailures` | why a member does not answer |

@@ -40,8 +40,10 @@ public final class Threads {
   /// close the task's files, or end a library's wait with resources half open. The caller keeps its
   /// interrupt status, and gets the task's failure.
   public static <T> T uninterrupted(String name, Supplier<T> task) {
+    var result = CompletableFuture.supplyAsync(task, run -> thread(name, run).start());
+    Waits.uninterruptibly(result);
     try {
-      return CompletableFuture.supplyAsync(task, run -> thread(name, run).start()).join();
+      return result.join();
     } catch (CompletionException failed) {
       Throwables.throwIfUnchecked(Objects.requireNonNullElse(failed.getCause(), failed));
       throw failed;

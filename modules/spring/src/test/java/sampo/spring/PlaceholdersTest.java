@@ -3,9 +3,11 @@ package sampo.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import org.aspectj.lang.annotation.Aspect;
 import org.aspectj.lang.annotation.Before;
 import org.junit.jupiter.api.Test;
@@ -32,7 +34,7 @@ import sampo.client.RenewingSession;
 import sampo.client.SampoClient;
 
 /// Applications without Pekko, in which Spring has many reasons to list the methods of each bean.
-final class UninspectedSingletonsTest {
+final class PlaceholdersTest {
 
   @RegisterExtension final SilentMember member = new SilentMember();
 
@@ -95,8 +97,8 @@ final class UninspectedSingletonsTest {
 
   @Test
   void theseTestsHaveNoPekko() {
-    assertThatThrownBy(SampoClient.class::getDeclaredMethods)
-        .isInstanceOf(NoClassDefFoundError.class);
+    assertThatThrownBy(() -> Class.forName("org.apache.pekko.actor.typed.ActorRef"))
+        .isInstanceOf(ClassNotFoundException.class);
   }
 
   private ConfigurableApplicationContext start(boolean isLazy, Class<?>... sources) {
@@ -143,7 +145,7 @@ final class UninspectedSingletonsTest {
           context.getBean(Worker.class).atEnd = () -> wasClosed.add(isClosed(client));
         });
     assertThat(wasClosed).containsExactly(false);
-    assertThat(clients).singleElement().matches(UninspectedSingletonsTest::isClosed);
+    assertThat(clients).singleElement().matches(PlaceholdersTest::isClosed);
   }
 
   @Configuration
@@ -161,15 +163,35 @@ final class UninspectedSingletonsTest {
   }
 
   @Test
-  void theReportOfABeanInAnotherScopeNamesTheRemedy() {
+  void aKeySpaceCanHaveAnotherScope() {
     member
         .application()
         .withUserConfiguration(Prototypes.class)
-        .run(context ->
-            assertThat(SampoPropertiesTest.reportsOf(context.getStartupFailure()))
-                .anyMatch(report -> report.contains("sampo-java")));
-    assertThat(SampoPropertiesTest.reportsOf(new NoClassDefFoundError("another/Library")))
-        .isEmpty();
+        .run(context -> assertThat(context.getBean("each")).isNotSameAs(context.getBean("each")));
+  }
+
+  @Test
+  void allTypesOfAllMethodsCanBeLoaded() {
+    new PekkoPlaceholders().supplyTypes();
+    for (var type : List.of(SampoClient.class, KeySpace.class)) {
+      assertThat(type.getDeclaredMethods())
+          .extracting(Method::toGenericString)
+          .anyMatch(method -> method.contains("Source<"))
+          .noneMatch(method -> method.startsWith("<java.lang.TypeNotPresentException"));
+    }
+  }
+
+  @Test
+  void anExecutorFinishesItsTasksBeforeTheClientIsClosed() {
+    var wasClosed = new ArrayList<Boolean>();
+    var client = new AtomicReference<SampoClient>();
+    DisposableBean executor = () -> wasClosed.add(isClosed(client.get()));
+    member
+        .application()
+        .withBean("executor", DisposableBean.class, () -> executor)
+        .run(context -> client.set(context.getBean(SampoClient.class)));
+    assertThat(wasClosed).containsExactly(false);
+    assertThat(isClosed(client.get())).isTrue();
   }
 
   static final class Worker implements DisposableBean {
