@@ -14,16 +14,22 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.SpringApplicationAotProcessor;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.support.GenericApplicationContext;
 import sampo.client.Codec;
 import sampo.client.KeySpace;
 import sampo.client.RenewingSession;
 import sampo.client.SampoClient;
+import sampo.coordination.Leader;
 import sampo.coordination.LeaderLatch;
 import sampo.junit.Sampo;
 import sampo.junit.TestCluster;
@@ -43,6 +49,11 @@ public class ConventionsTest {
     @Bean
     KeySpace<String, Long> stock(SampoClient client) {
       return client.keySpace("stock/", Codec.UTF8, Codec.LONG);
+    }
+
+    @Bean
+    Job job(LeaderLatch latch) {
+      return new Job(latch);
     }
 
     @Bean
@@ -66,7 +77,7 @@ public class ConventionsTest {
       await().atMost(LONG).until(latch::isLeader);
       assertThat(meters.get("sampo.client.locks.held").gauge().value()).isOne();
       context.stop();
-      assertThat(client.leader("leaders/conventions").toCompletableFuture().join()).isEmpty();
+      assertThat(leader(client)).isEmpty();
       context.start();
       await().atMost(LONG).until(latch::isLeader);
       var lost = meters.get("sampo.client.locks.lost").functionCounter();
@@ -74,6 +85,64 @@ public class ConventionsTest {
       cluster.expire(context.getBean(RenewingSession.class));
       await().atMost(LONG).until(() -> lost.count() == 1);
     }
+  }
+
+  /// Stands beside the latch of the application, as a job that it guards does.
+  public static class Job implements DisposableBean {
+    private final LeaderLatch latch;
+    boolean wasLeaderAtItsEnd;
+
+    Job(LeaderLatch latch) {
+      this.latch = latch;
+    }
+
+    @Override
+    public void destroy() {
+      wasLeaderAtItsEnd = latch.isLeader();
+    }
+  }
+
+  @Test
+  void aLatchLeadsUntilTheJobsOfAClosingContextHaveEnded(URI member) {
+    Job job;
+    try (var context = start(member)) {
+      job = context.getBean(Job.class);
+      await().atMost(LONG).until(job.latch::isLeader);
+    }
+    assertThat(job.wasLeaderAtItsEnd).isTrue();
+  }
+
+  /// Of two candidates, the one that stands first leads.
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLatchCanWaitForTheStartup(boolean waits, URI member, SampoClient client) {
+    try (var rival = client.session(LONG)) {
+      SmartInitializingSingleton late =
+          () -> {
+            if (!waits) {
+              await().atMost(LONG).until(() -> leader(client).isPresent());
+            }
+            rival.leaderLatch("leaders/conventions", "rival");
+            await().atMost(LONG).until(() -> leader(client).isPresent());
+          };
+      var application =
+          new SpringApplicationBuilder(Application.class)
+              .web(WebApplicationType.NONE)
+              .logStartupInfo(false)
+              .initializers((GenericApplicationContext context) ->
+                  context.registerBean(SmartInitializingSingleton.class, () -> late));
+      try (var context =
+          application.run(
+              "--sampo.endpoints=" + member, "--sampo.latches-wait-for-startup=" + waits)) {
+        assertThat(leader(client)).contains(waits ? "rival" : "me");
+        rival.pauseLatches();
+        await().atMost(LONG).until(context.getBean(LeaderLatch.class)::isLeader);
+      }
+    }
+  }
+
+  private static Optional<String> leader(SampoClient client) {
+    return client.leader("leaders/conventions").toCompletableFuture().join().map(Leader::value);
   }
 
   @Test

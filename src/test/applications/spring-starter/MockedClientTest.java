@@ -25,9 +25,12 @@ class MockedClientTest {
   @MockitoBean SampoClient client;
 
   @Test
-  void theBeanIsTheMock(@Autowired ApplicationContext context) {
+  void theBeanIsTheMock(@Autowired ApplicationContext context) throws Exception {
     when(client.leader("job")).thenReturn(CompletableFuture.completedStage(Optional.empty()));
     var leader = context.getBean(SampoClient.class).leader("job");
     assertThat(leader.toCompletableFuture().join()).isEmpty();
+    var health = context.getBean("sampoHealthIndicator");
+    var indicator = health.getClass().getInterfaces()[0]; // its package differs between versions
+    assertThat(indicator.getMethod("health").invoke(health)).asString().startsWith("UNKNOWN");
   }
 }

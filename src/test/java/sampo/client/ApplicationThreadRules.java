@@ -129,9 +129,10 @@ abstract class ApplicationThreadRules extends CoordinationFixture {
   }
 
   @Test
-  void aThreadThatPollsWritesOnceForEachOwner() throws InterruptedException {
+  void aThreadThatPollsWritesTwiceForEachOwner() throws InterruptedException {
     for (int owner = 0; owner < 2; owner++) {
       rivals.lock();
+      assertThat(lock.tryLock(20, MILLISECONDS)).isFalse();
       assertThat(lock.tryLock(20, MILLISECONDS)).isFalse();
       long before = revision();
       for (int poll = 0; poll < 5; poll++) {
@@ -236,6 +237,37 @@ abstract class ApplicationThreadRules extends CoordinationFixture {
     assertThat(latch.await(TIMEOUT)).isTrue();
     assertThat(keys()).hasSize(1);
     assertThat(log.with(name)).isEmpty();
+  }
+
+  @Test
+  void aPauseEndsWhenAnotherThreadResumesTheLatches() {
+    var turns = new Turns();
+    var started = new CompletableFuture<Void>();
+    turns.atGain = started::join;
+    var latch = session.leaderLatch(name, "me", turns);
+    turns.await(1);
+    var paused = CompletableFuture.runAsync(session::pauseLatches, Thread::startVirtualThread);
+    await(() -> !latch.isLeader());
+    session.resumeLatches();
+    get(paused);
+    started.complete(null);
+  }
+
+  @Test
+  void listenersThatCloseTheirSessionDoNotWaitForEachOther() {
+    var closed = new AtomicInteger();
+    for (var election : List.of(name + "-a", name + "-b")) {
+      var turns = new Turns();
+      turns.atLoss =
+          () -> {
+            session.close();
+            closed.incrementAndGet();
+          };
+      session.leaderLatch(election, "me", turns);
+      turns.await(1);
+    }
+    get(session.closeAsync());
+    await(() -> closed.get() == 2);
   }
 
   @Test

@@ -145,7 +145,7 @@ final class CoordinationTimeTest {
           return stopped.isDone();
         });
     turns.await(2);
-    RecipeRules.await(() -> closed.thread().getState() == Thread.State.WAITING);
+    RecipeRules.await(() -> closed.thread().getState() == Thread.State.TIMED_WAITING);
     time.jump(KNOCK);
     assertThat(log.await(name)).singleElement().asString().endsWith("waits for its listener");
     time.jump(KNOCK);

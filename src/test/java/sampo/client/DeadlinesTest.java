@@ -118,6 +118,32 @@ final class DeadlinesTest {
   }
 
   @Test
+  void aWaitInABurstOfLockCallsGetsItsFreeLock() {
+    var session = open(client);
+    var slow = proxy.holdResponse("Txn");
+    var result = blocked(() -> session.reentrantLock(name).tryLock(1, MINUTES));
+    slow.awaitArrival();
+    for (int other = 0; other < 3; other++) {
+      get(session.lock(name + other));
+      time.jump(Duration.ofMinutes(2));
+      get(client.get(name));
+    }
+    slow.pass();
+    assertThat(get(result)).isTrue();
+  }
+
+  @Test
+  void aWaitBehindOtherRequestsIsRefusedInTime() {
+    var lock = open(client).reentrantLock(name);
+    var slow = proxy.holdResponse("Txn");
+    var result = blocked(() -> lock.tryLock(1, MINUTES));
+    slow.awaitArrival();
+    get(client.put(name, "busy"));
+    time.jump(Duration.ofSeconds(66));
+    assertThat(get(result)).isFalse();
+  }
+
+  @Test
   void aShortWaitOfAStartingClientWaitsForItsFirstSession() {
     var grant = proxy.holdResponse("LeaseGrant");
     var lock = client.session(TTL).reentrantLock(name);
@@ -224,11 +250,14 @@ final class DeadlinesTest {
     var owner = get(direct.session(TTL).lock(name));
     var lock = open(client).reentrantLock(name);
     try (var poller = new LockCaller(CallerKind.PLATFORM, client)) {
-      var first = poller.submit(() -> LockCaller.Call.TRY_FOR_LONG.make(lock));
-      await(() -> proxy.watches() == 1);
-      time.jump(Duration.ofDays(1));
-      assertThat(time.get(first)).isEqualTo("false");
-      await(() -> proxy.watches() == 0);
+      for (int refusal = 0; refusal < 2; refusal++) {
+        var refused = poller.submit(() -> LockCaller.Call.TRY_FOR_LONG.make(lock));
+        time.until(() -> proxy.watches() == 1);
+        assertThat(RecipeRules.keysOf(direct, name)).hasSize(2);
+        time.jump(Duration.ofDays(1));
+        assertThat(time.get(refused)).isEqualTo("false");
+        await(() -> proxy.watches() == 0);
+      }
       var next = poller.submit(() -> LockCaller.Call.TRY_FOR_LONG.make(lock));
       time.until(() -> proxy.watches() == 1);
       assertThat(RecipeRules.keysOf(direct, name)).hasSize(1);

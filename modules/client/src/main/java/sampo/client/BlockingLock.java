@@ -24,7 +24,7 @@ import sampo.util.threads.Waits;
 ///
 /// A timed wait needs a key for its place in the order, and so writes two revisions even if it
 /// fails. A thread that polls a lock, as Spring Integration's leader election does, would write
-/// them for days. So a thread whose wait has failed, and that waits no longer for the same owner
+/// them for days. So a thread whose waits for one owner have failed twice, and that waits no longer
 /// again, stays outside the queue until that owner has gone. Callers who come meanwhile pass it, as
 /// they could between two of its calls.
 record BlockingLock(RenewingSession session, String name) implements FencedLock {
@@ -109,11 +109,12 @@ record BlockingLock(RenewingSession session, String name) implements FencedLock 
     var outcome = session.start(call);
     holds()
         .refusal(name)
+        .filter(ThreadHolds.Refusal::isRepeated)
         .filter(last -> !call.isTimeOver() && limit.atMost().compareTo(last.waited()) <= 0)
         .ifPresentOrElse(
             last -> call.awaitOwner(last.owner()).thenRun(() -> session.enqueue(call)),
             () -> session.enqueue(call));
-    limit.over().thenRun(call::expire);
+    call.expireAt(limit.over());
     boolean isInterrupted = true;
     try {
       wait.until(outcome);
@@ -147,11 +148,10 @@ record BlockingLock(RenewingSession session, String name) implements FencedLock 
     var cause = failed.getCause();
     if (cause instanceof ClientException.NotFree taken) {
       cause = taken.getCause();
-      if (cause == null) {
+      if (cause == null || (limit.hasDeadline() && call.isOnlyDelayed())) {
         call.owner()
             .filter(owner -> limit.atMost().compareTo(Duration.ZERO) > 0)
-            .ifPresent(
-                owner -> holds().refused(name, new ThreadHolds.Refusal(owner, limit.atMost())));
+            .ifPresent(owner -> holds().refused(name, owner, limit.atMost()));
         return null;
       }
     }

@@ -84,9 +84,8 @@ final class ClientCall<R> {
     return isOfSession;
   }
 
-  /// Whether a response shows that the cluster has a leader.
-  boolean needsLeader() {
-    return request.isWrite() || request.kind() == AskProtocol.Kind.LEASE_KEEP_ALIVE;
+  ClientRequest<R> request() {
+    return request;
   }
 
   /// Starts the timeout. The request is sent after [#begin] or [#beginAfterWait].

@@ -15,6 +15,7 @@ import sampo.api.ask.AskProtocol;
 import sampo.api.ask.wire.WriterResponse;
 import sampo.client.recipes.NewestRevision;
 import sampo.client.recipes.ReleaseDeadline;
+import sampo.client.recipes.Responses;
 import sampo.client.requests.ClientRequest;
 import sampo.client.requests.ClientWriter;
 import sampo.client.requests.HistoryChanges;
@@ -59,6 +60,7 @@ final class ClientCalls implements AutoCloseable {
   private final @Nullable ClientWriter writer;
   private final Set<Supplier<CompletableFuture<Void>>> beforeClose = ConcurrentHashMap.newKeySet();
   private final ReleaseDeadline releaseDeadline = new ReleaseDeadline();
+  private final Responses responses = new Responses();
   private final NewestRevision newestRevision;
 
   /// The application has closed the client. Only its sessions may still send requests.
@@ -220,9 +222,7 @@ final class ClientCalls implements AutoCloseable {
           }
           if (failure == null) {
             examination.accept(response);
-            if (call.needsLeader()) {
-              releaseDeadline.reset();
-            }
+            noteResponse(call.request(), call.isOfSession());
           }
           ClientThreads.complete(heard, response, failure);
           limit.startWaiting();
@@ -233,6 +233,20 @@ final class ClientCalls implements AutoCloseable {
       call.begin();
     }
     return heard;
+  }
+
+  private void noteResponse(ClientRequest<?> request, boolean isOfSession) {
+    var kind = request.kind();
+    if (request.isWrite() || kind == AskProtocol.Kind.LEASE_KEEP_ALIVE) {
+      releaseDeadline.reset();
+    }
+    if (request.isWrite() || kind == AskProtocol.Kind.RANGE) {
+      responses.count(isOfSession && kind == AskProtocol.Kind.TXN);
+    }
+  }
+
+  Responses responses() {
+    return responses;
   }
 
   /// The read-modify-write calls that wait for their requests.

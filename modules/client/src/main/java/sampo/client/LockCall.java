@@ -32,6 +32,7 @@ final class LockCall {
   private final ByteString value;
   private final Duration atMost;
   private final BooleanSupplier isCallerGone;
+  private final long responsesBefore;
   private final CompletableFuture<LockWaiter> outcome = new CompletableFuture<>();
 
   private volatile @Nullable LockWaiter waiter;
@@ -53,6 +54,7 @@ final class LockCall {
     this.value = Objects.requireNonNull(value, "value");
     this.atMost = atMost.isNegative() ? Duration.ZERO : atMost;
     this.isCallerGone = isCallerGone;
+    this.responsesBefore = client.calls().responses().all();
   }
 
   /// A call for a lock or a leadership, whose caller uses the outcome itself.
@@ -218,8 +220,31 @@ final class LockCall {
     }
   }
 
+  /// Fails the call at a deadline, unless it is one of a burst that the members are working
+  /// through: it would be refused a free lock then. The timeout of a request still ends it.
+  void expireAt(CompletionStage<Void> deadline) {
+    expireAt(deadline, client.calls().responses().toLocks());
+  }
+
+  private void expireAt(CompletionStage<Void> deadline, long responses) {
+    deadline.thenRun(() -> {
+      long now = client.calls().responses().toLocks();
+      if (now == responses || lastFailure != null) {
+        expire();
+      } else if (isOpen()) {
+        expireAt(client.countDown(client.settings().knockTimeout()), now);
+      }
+    });
+  }
+
+  /// Whether the members have served other requests during the call, and none of its own has
+  /// failed.
+  boolean isOnlyDelayed() {
+    return lastFailure == null && client.calls().responses().all() != responsesBefore;
+  }
+
   /// Fails a call that is still open, whether or not a member has responded.
-  void expire() {
+  private void expire() {
     if (isOpen()) {
       fail(notFree());
     }

@@ -219,9 +219,9 @@ public final class RenewingSession extends Recipes implements AutoCloseable {
   }
 
   private void warnOfHolders() {
-    var held = holds.heldByOthers();
+    var held = holds.heldByOthers().limit(10).toList();
     if (!held.isEmpty()) {
-      LOGGER.warn("a closed session lives on until these threads unlock (lock=thread): {}", held);
+      LOGGER.warn("a closed session lives on until other threads unlock, such as {}", held);
     }
   }
 

@@ -17,6 +17,7 @@ import sampo.client.recipes.Latches;
 import sampo.coordination.Fence;
 import sampo.coordination.LeaderLatch;
 import sampo.util.threads.Failures;
+import sampo.util.threads.JvmShutdown;
 import sampo.util.threads.Waits;
 
 /// A [LeaderLatch] on the recipe of [Recipes#campaign]. Its steps are one chain on the threads for
@@ -31,6 +32,9 @@ import sampo.util.threads.Waits;
 final class StandingCandidate implements LeaderLatch, Latches.Latch {
 
   private static final Logger LOGGER = LoggerFactory.getLogger("sampo.client");
+
+  /// A listener that calls `System.exit` never returns, and sends no signal.
+  private static final Duration EXIT_CHECK_INTERVAL = Duration.ofMillis(250);
 
   /// The wish of the application. It changes only under `lock`.
   private enum Mode {
@@ -56,6 +60,12 @@ final class StandingCandidate implements LeaderLatch, Latches.Latch {
   /// Incomplete from just before a gain until the listener has returned from the loss.
   private volatile CompletableFuture<Void> stopped = CompletableFuture.completedFuture(null);
 
+  /// As `stopped`, but also complete once the listener has closed the session itself.
+  private volatile CompletableFuture<Void> revocable = stopped;
+
+  /// Completes when a paused candidate stands again. It changes only under `lock`.
+  private volatile CompletableFuture<Void> resumed = new CompletableFuture<>();
+
   private volatile CompletableFuture<?> waiting = new CompletableFuture<>();
   private volatile @Nullable LockWaiter leading;
   private volatile @Nullable Thread listening;
@@ -78,6 +88,7 @@ final class StandingCandidate implements LeaderLatch, Latches.Latch {
     try {
       if (mode != Mode.CLOSED) {
         mode = Mode.STANDING;
+        resumed.complete(null);
         if (left.isDone()) {
           left = new CompletableFuture<>();
           client.threads().own().execute(this::stand);
@@ -96,7 +107,10 @@ final class StandingCandidate implements LeaderLatch, Latches.Latch {
   @Override
   public CompletableFuture<Void> stop() {
     leave(Mode.CLOSED);
-    return isInListener() ? CompletableFuture.completedFuture(null) : stopped;
+    if (isInListener() || isListenerExiting()) {
+      revocable.complete(null);
+    }
+    return revocable;
   }
 
   private void leave(Mode next) {
@@ -104,6 +118,7 @@ final class StandingCandidate implements LeaderLatch, Latches.Latch {
     try {
       if (next == Mode.CLOSED || mode == Mode.STANDING) {
         mode = next;
+        resumed = resumed.isDone() ? new CompletableFuture<>() : resumed;
       }
       changed.signalAll();
     } finally {
@@ -174,7 +189,9 @@ final class StandingCandidate implements LeaderLatch, Latches.Latch {
   }
 
   private void lead(LockWaiter place) {
-    stopped = new CompletableFuture<>();
+    var leadership = new CompletableFuture<Void>();
+    revocable = leadership.copy();
+    stopped = leadership;
     if (mode != Mode.STANDING || !place.isHeld()) {
       resign(place, this::stand);
       return;
@@ -261,6 +278,11 @@ final class StandingCandidate implements LeaderLatch, Latches.Latch {
     stopped.thenRun(() -> session.latches().remove(this));
   }
 
+  private boolean isListenerExiting() {
+    var thread = listening;
+    return thread != null && JvmShutdown.isAwaitedBy(thread);
+  }
+
   private boolean isInListener() {
     return Thread.currentThread().equals(listening);
   }
@@ -272,18 +294,30 @@ final class StandingCandidate implements LeaderLatch, Latches.Latch {
     if (isInListener()) {
       return;
     }
-    var listened = stopped;
+    var again = resumed;
+    var listened = CompletableFuture.anyOf(stopped, again);
     try {
       if (!listened.isDone()) {
-        Waits.interruptibly(client.within(client.settings().timeout(), listened));
+        client
+            .within(client.settings().timeout(), listened)
+            .thenRun(() -> warnUnless(listened.isDone()));
       }
-      if (!listened.isDone()) {
-        LOGGER.warn("the close of the candidate of \"{}\" still waits for its listener", name);
-        Waits.interruptibly(listened);
+      while (!Waits.interruptibly(listened, EXIT_CHECK_INTERVAL)) {
+        if (isListenerExiting()) {
+          listened.cancel(false);
+          return;
+        }
       }
-      Waits.uninterruptibly(client.awaitRelease(left));
+      Waits.uninterruptibly(client.awaitRelease(CompletableFuture.anyOf(left, again)));
     } catch (InterruptedException interrupted) {
+      listened.cancel(false);
       Thread.currentThread().interrupt();
+    }
+  }
+
+  private void warnUnless(boolean hasListened) {
+    if (!hasListened && !client.calls().hasEnded()) {
+      LOGGER.warn("the close of the candidate of \"{}\" still waits for its listener", name);
     }
   }
 }

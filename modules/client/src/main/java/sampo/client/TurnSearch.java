@@ -35,8 +35,8 @@ final class TurnSearch {
   private final LockWaiter place;
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
-  /// The waits of later places for the end of this search.
-  private final Set<CompletableFuture<Void>> followers = ConcurrentHashMap.newKeySet();
+  /// The steps that wake later places at the end of this search.
+  private final Set<Runnable> followers = ConcurrentHashMap.newKeySet();
 
   TurnSearch(Session session, LockCall call, LockWaiter place) {
     this.session = session;
@@ -60,7 +60,7 @@ final class TurnSearch {
   void end() {
     ended.complete(null);
     for (var follower : List.copyOf(followers)) {
-      client.threads().own().execute(() -> follower.complete(null));
+      client.threads().own().execute(follower);
     }
   }
 
@@ -108,8 +108,9 @@ final class TurnSearch {
   /// this place may wait for days.
   private CompletableFuture<Void> follow() {
     var follower = new CompletableFuture<Void>();
-    followers.add(follower);
-    follower.whenComplete((woken, cancelled) -> followers.remove(follower));
+    Runnable wake = () -> follower.complete(null);
+    followers.add(wake);
+    follower.whenComplete((woken, cancelled) -> followers.remove(wake));
     if (ended.isDone()) {
       end();
     }

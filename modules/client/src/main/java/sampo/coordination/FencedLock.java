@@ -55,13 +55,14 @@ public interface FencedLock extends Lock {
   /// A free lock is granted however short the time is. So unless all members are unreachable, the
   /// call waits `sampo.client.knock-timeout` (1 s) for their response; and the timeout of the
   /// client until the first session has opened. `sampo.client.strict-lock-timeout` turns that off.
-  /// Without a response, it throws as [#tryLock()] does.
+  /// Without a response, it throws as [#tryLock()] does. In a burst of the client's own lock calls,
+  /// it waits for its response as long as the others get theirs.
   ///
-  /// A thread that polls writes only once for each owner: after a wait has failed, one that is no
-  /// longer takes its place in the order only when that owner has gone.
+  /// A thread that polls writes only twice for each owner: after two waits have failed, one that is
+  /// no longer takes its place in the order only when that owner has gone.
   ///
   /// @return false if, by the last response of a member, another thread has the lock or waits for
-  ///   it
+  ///   it; or if the time was spent behind other requests of the client
   @Override
   boolean tryLock(long time, TimeUnit unit) throws InterruptedException;
 

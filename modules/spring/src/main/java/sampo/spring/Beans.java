@@ -6,7 +6,6 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
@@ -36,11 +35,10 @@ final class Beans {
   }
 
   @Configuration(proxyBeanMethods = false)
-  @ConditionalOnBooleanProperty(name = "sampo.latches-follow-context", matchIfMissing = true)
   static final class Latches {
     @Bean
-    static LatchLifeCycle lifeCycleOfSampoLatches() {
-      return new LatchLifeCycle();
+    static LatchLifeCycle lifeCycleOfSampoLatches(ConfigurableApplicationContext context) {
+      return new LatchLifeCycle(context);
     }
 
     @Bean

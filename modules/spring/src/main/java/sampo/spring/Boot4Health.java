@@ -21,6 +21,9 @@ final class Boot4Health {
   @ConditionalOnMissingBean(name = {"sampoHealthIndicator", "sampoHealthContributor"})
   HealthIndicator sampoHealthIndicator(SampoClient client, SampoProperties properties) {
     var check = new QuorumCheck(client, properties.healthTimeout());
+    if (!check.isPossible()) {
+      return () -> Health.unknown().build();
+    }
     return () -> check.failure().map(Health.down()::withException).orElseGet(Health::up).build();
   }
 }

@@ -2,6 +2,7 @@ package sampo.spring;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
@@ -104,8 +105,8 @@ final class ClientTls {
       throw invalid("sampo.ssl.bundle " + name, unusable);
     }
     builder.tls(
-        ClientContext.current(() -> managers.get().keys),
-        new CurrentTrust(() -> managers.get().trust));
+        ClientContext.current(() -> Objects.requireNonNull(managers.get()).keys),
+        new CurrentTrust(() -> Objects.requireNonNull(managers.get()).trust));
   }
 
   private static InvalidSettings invalid(String property, RuntimeException cause) {

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -14,6 +14,7 @@ import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.util.ClassUtils;
 import sampo.client.RenewingSession;
 import sampo.client.SampoClient;
 
@@ -58,15 +59,19 @@ record ClosingOrder(ConfigurableApplicationContext context)
       return false;
     }
     var bean = beans.getSingleton(name);
-    if (bean instanceof DisposableBean
-        || bean instanceof AutoCloseable
-        || bean instanceof Executor) {
+    if (bean instanceof DisposableBean || bean instanceof AutoCloseable) {
       return true;
     }
-    return beans.getMergedBeanDefinition(name) instanceof RootBeanDefinition definition
-        && (!definition.getExternallyManagedDestroyMethods().isEmpty()
-            || Stream.ofNullable(definition.getDestroyMethodName())
-                .anyMatch(
-                    end -> !end.isEmpty() && !end.equals(AbstractBeanDefinition.INFER_METHOD)));
+    if (bean == null
+        || !(beans.getMergedBeanDefinition(name) instanceof RootBeanDefinition definition)) {
+      return false;
+    }
+    var method = Objects.requireNonNullElse(definition.getDestroyMethodName(), "");
+    boolean hasMethod =
+        method.equals(AbstractBeanDefinition.INFER_METHOD)
+            ? Stream.of("close", "shutdown")
+                .anyMatch(inferred -> ClassUtils.hasMethod(bean.getClass(), inferred))
+            : !method.isEmpty();
+    return hasMethod || !definition.getExternallyManagedDestroyMethods().isEmpty();
   }
 }

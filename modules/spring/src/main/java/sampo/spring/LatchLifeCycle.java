@@ -3,18 +3,33 @@ package sampo.spring;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import sampo.client.RenewingSession;
 
-/// Lets the latches of each session bean stand only while the context runs. Spring also stops a
-/// context when it pauses it, as its tests do with those that they keep for later.
+/// Takes the latches of each session bean out of their elections while the context is stopped.
+/// Spring also stops a context when it pauses it, as its tests do with those that they keep.
 ///
-/// The latches start after all other components, so a leader has a whole application. They stop
-/// after all others too, so the next leader does not overlap a scheduled job that is finishing.
+/// - The latches stop after all other components, so the next leader does not overlap a scheduled
+///   job that is finishing. They start after all others too.
+/// - A context that closes may finish jobs even later, so its latches end only when they are
+///   closed.
+/// - Released applications lead during their startup. So waiting for its end is an option.
 final class LatchLifeCycle implements BeanPostProcessor {
 
+  private final ConfigurableApplicationContext context;
   private final List<RenewingSession> sessions = new CopyOnWriteArrayList<>();
   private volatile boolean isRunning;
+
+  /// A post-processor must not depend on beans, so it reads its property itself.
+  LatchLifeCycle(ConfigurableApplicationContext context) {
+    this.context = context;
+    this.isRunning =
+        !Binder.get(context.getEnvironment())
+            .bind("sampo.latches-wait-for-startup", Boolean.class)
+            .orElse(false);
+  }
 
   @Override
   public Object postProcessAfterInitialization(Object bean, String name) {
@@ -38,8 +53,10 @@ final class LatchLifeCycle implements BeanPostProcessor {
 
   /// Takes no lock, because a listener that stops its work may ask for a bean.
   private void pause() {
-    isRunning = false;
-    sessions.forEach(RenewingSession::pauseLatches);
+    if (!context.isClosed()) {
+      isRunning = false;
+      sessions.forEach(RenewingSession::pauseLatches);
+    }
   }
 
   SmartLifecycle starter() {

@@ -19,6 +19,11 @@ final class QuorumCheck {
     this.client = client.withTimeout(timeout);
   }
 
+  /// False for a mock of the client.
+  boolean isPossible() {
+    return client != null;
+  }
+
   /// Blocks for the read, and returns the reason if it does not prove a quorum.
   Optional<Throwable> failure() {
     var outcome =

@@ -25,7 +25,7 @@ record SampoProperties(
     @DefaultValue("") String password,
     @DefaultValue Tls tls,
     @DefaultValue Ssl ssl,
-    @DefaultValue("true") boolean latchesFollowContext,
+    boolean latchesWaitForStartup,
     @DefaultValue("locks/") String lockPrefix,
     @DefaultValue Map<String, String> client) {
 

@@ -181,16 +181,37 @@ final class PlaceholdersTest {
     }
   }
 
+  /// Spring infers the method that ends it.
+  public static final class Pool {
+    Runnable atEnd;
+
+    public void shutdown() {
+      atEnd.run();
+    }
+  }
+
+  @Configuration
+  static class Executors {
+    @Bean
+    Pool pool() {
+      return new Pool();
+    }
+  }
+
   @Test
-  void anExecutorFinishesItsTasksBeforeTheClientIsClosed() {
+  void executorsFinishTheirTasksBeforeTheClientIsClosed() {
     var wasClosed = new ArrayList<Boolean>();
     var client = new AtomicReference<SampoClient>();
     DisposableBean executor = () -> wasClosed.add(isClosed(client.get()));
     member
         .application()
+        .withUserConfiguration(Executors.class)
         .withBean("executor", DisposableBean.class, () -> executor)
-        .run(context -> client.set(context.getBean(SampoClient.class)));
-    assertThat(wasClosed).containsExactly(false);
+        .run(context -> {
+          client.set(context.getBean(SampoClient.class));
+          context.getBean(Pool.class).atEnd = () -> wasClosed.add(isClosed(client.get()));
+        });
+    assertThat(wasClosed).containsExactly(false, false);
     assertThat(isClosed(client.get())).isTrue();
   }
 

@@ -6,20 +6,23 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import sampo.client.transport.ClientThreads;
 import sampo.coordination.Fence;
+import sampo.util.threads.JvmShutdown;
 
 /// The locks that the threads of a session have acquired. Thread-safe; each method concerns the
 /// current thread.
 ///
 /// A session that is closed lives on while a thread holds a lock. The threads that close it do not
-/// count, and neither do those that have ended: they would never unlock.
+/// count, and neither do those that have ended or called `System.exit`: they would never unlock.
 public final class ThreadHolds<P extends Place> {
 
   /// The names for which a thread remembers a [Refusal].
@@ -49,7 +52,9 @@ public final class ThreadHolds<P extends Place> {
   }
 
   /// A timed wait of a thread has ended while this owner had the lock.
-  public record Refusal(Fence owner, Duration waited) {}
+  ///
+  /// @param isRepeated whether the wait before it has too
+  public record Refusal(Fence owner, Duration waited, boolean isRepeated) {}
 
   private final class OfThread {
     private final Map<String, Hold<P>> holds = new HashMap<>();
@@ -65,7 +70,7 @@ public final class ThreadHolds<P extends Place> {
   private final Set<Thread> closers = Collections.newSetFromMap(new WeakHashMap<>());
   private boolean isClosed;
 
-  private final Set<CompletableFuture<Void>> closings = ConcurrentHashMap.newKeySet();
+  private final Queue<CompletableFuture<Void>> closings = new ConcurrentLinkedQueue<>();
 
   public ThreadHolds(ClientThreads threads, BooleanSupplier hasClientEnded) {
     this.threads = threads;
@@ -107,9 +112,10 @@ public final class ThreadHolds<P extends Place> {
         .map(own -> own.refusals.get(name));
   }
 
-  public synchronized void refused(String name, Refusal refusal) {
+  public synchronized void refused(String name, Fence owner, Duration waited) {
     var refusals = own().refusals;
-    refusals.put(name, refusal);
+    var last = refusals.remove(name);
+    refusals.put(name, new Refusal(owner, waited, last != null && last.owner.equals(owner)));
     if (refusals.size() > REFUSALS) {
       refusals.remove(refusals.keySet().iterator().next());
     }
@@ -125,7 +131,7 @@ public final class ThreadHolds<P extends Place> {
     }
     var unlocked = new CompletableFuture<Void>();
     closings.add(unlocked);
-    unlocked.thenRun(() -> closings.remove(unlocked));
+    unlocked.thenRun(() -> closings.removeIf(CompletableFuture::isDone));
     checkUntil(unlocked);
     return unlocked;
   }
@@ -141,13 +147,14 @@ public final class ThreadHolds<P extends Place> {
 
   /// Lets a closed session end if the last lock is released.
   public void check() {
-    if (!closings.isEmpty() && heldByOthers().isEmpty()) {
+    if (!closings.isEmpty() && heldByOthers().findAny().isEmpty()) {
       closings.forEach(unlocked -> unlocked.complete(null));
     }
   }
 
-  /// The name of each lock that keeps a closed session alive, with the name of its thread.
-  public Map<String, String> heldByOthers() {
+  /// A description of each lock that keeps a closed session alive. One that is being released does:
+  /// a revocation that overtakes the release would look like a loss.
+  public Stream<String> heldByOthers() {
     var places = new HashMap<P, Thread>();
     synchronized (this) {
       byThread.forEach((thread, own) -> {
@@ -156,13 +163,9 @@ public final class ThreadHolds<P extends Place> {
         }
       });
     }
-    var held = new HashMap<String, String>();
-    places.forEach((place, thread) -> {
-      // A revocation that overtakes a release would look like a loss.
-      if (place.loss().isEmpty()) {
-        held.put(place.queue().name(), thread.getName());
-      }
-    });
-    return held;
+    return places.entrySet().stream()
+        .filter(held -> held.getKey().loss().isEmpty() && !JvmShutdown.isAwaitedBy(held.getValue()))
+        .map(held ->
+            "\"%s\" (%s)".formatted(held.getKey().queue().name(), held.getValue().getName()));
   }
 }

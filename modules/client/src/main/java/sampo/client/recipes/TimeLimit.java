@@ -44,6 +44,10 @@ public final class TimeLimit implements AutoCloseable {
     this.floor = floor;
   }
 
+  public boolean hasDeadline() {
+    return floor != null;
+  }
+
   /// The caller's time to wait for other owners.
   public Duration atMost() {
     return atMost;

@@ -7,6 +7,7 @@
 /// | `Place`, `PlaceState` | one caller in a queue; its states and their transitions |
 /// | `SessionQueues`, `ThreadHolds`, `Latches` | a session's places, threads and latches |
 /// | `TimeLimit`, `ReleaseDeadline` | the deadlines of a `tryLock`, and of closing in an outage |
+/// | `Responses` | whether the cluster is busy or silent at such a deadline |
 /// | `CachedKeys` | the keys of a cache at one revision |
 /// | `Confirmations`, `NewestRevision` | their age; the read that tells it |
 @NullMarked

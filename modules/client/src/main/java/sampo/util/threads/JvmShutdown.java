@@ -14,4 +14,16 @@ public final class JvmShutdown {
       return true;
     }
   }
+
+  /// Whether a thread has called `System.exit`. It never returns from that, so a shutdown hook must
+  /// not wait for it.
+  public static boolean isAwaitedBy(Thread thread) {
+    for (var frame : thread.getStackTrace()) {
+      if (frame.getClassName().equals("java.lang.Runtime")
+          && frame.getMethodName().equals("exit")) {
+        return true;
+      }
+    }
+    return false;
+  }
 }
