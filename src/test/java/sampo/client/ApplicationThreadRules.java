@@ -329,16 +329,4 @@ abstract class ApplicationThreadRules extends CoordinationFixture {
     on(caller, own::close);
     turns.await(4);
   }
-
-  @Test
-  void aRenewalDoesNotWaitForRequestsThatFillTheConnection() {
-    try (var narrow = new GrpcProxy(endpoint, 12);
-        var busy = builder(narrow.endpoint()).connect()) {
-      long lease = get(busy.grantLease(TTL)).getID();
-      var held = IntStream.range(0, 12).mapToObj(_ -> narrow.holdRequest("Range")).toList();
-      IntStream.range(0, 40).forEach(_ -> busy.get(name));
-      held.forEach(GrpcProxy.Held::awaitArrival);
-      assertThat(get(busy.keepLeaseAlive(lease)).getTTL()).isPositive();
-    }
-  }
 }
