@@ -201,19 +201,23 @@ abstract class ApplicationThreadRules extends CoordinationFixture {
     assertThat(keys()).isEmpty();
   }
 
-  @Test
-  void aSessionIsRevokedOnlyWhenItsLeaderHasStopped() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aSessionLivesUntilItsLeaderHasStopped(boolean closesSession) {
     var turns = new Turns();
     var stopped = new CompletableFuture<Void>();
     turns.atLoss = stopped::join;
     session.leaderLatch(name, "me", turns);
     turns.await(1);
-    var closed = session.closeAsync();
+    var closed = closesSession ? session.closeAsync() : CompletableFuture.completedStage(null);
+    client.close();
     turns.await(2);
+    assertThat(session.isAlive()).isTrue();
     assertThat(accepts(turns.fences.getFirst())).isTrue();
     stopped.complete(null);
     get(closed);
-    assertThat(keys()).isEmpty();
+    awaitKeys(0);
+    await(client.inner().calls()::hasEnded);
   }
 
   @Test

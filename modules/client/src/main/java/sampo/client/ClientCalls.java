@@ -304,7 +304,7 @@ final class ClientCalls implements AutoCloseable {
     return () -> atClose.remove(step);
   }
 
-  /// Ends all but the sessions in which threads hold locks.
+  /// Ends all but the sessions whose owners are still at work.
   ///
   /// @return completes when those have ended too; [#close] must follow
   CompletableFuture<Void> closeExceptSessions() {

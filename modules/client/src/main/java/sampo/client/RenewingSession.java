@@ -230,13 +230,13 @@ public final class RenewingSession extends Recipes implements AutoCloseable {
   /// @return completes when this session needs the client no more
   private CompletableFuture<Void> clientCloses() {
     var unlocked = holds.close();
+    var stopped = latches.close();
     var session = latest();
-    if (unlocked.isDone() || session == null) {
-      var unused = latches.close();
+    if ((unlocked.isDone() && stopped.isDone()) || session == null) {
       return CompletableFuture.completedFuture(null);
     }
     session.outliveClient();
-    return end(unlocked).thenCompose(stopped -> inner().awaitRelease(revoke()));
+    return end(unlocked).thenCompose(idle -> inner().awaitRelease(revoke()));
   }
 
   /// @return completes when the lease may be revoked

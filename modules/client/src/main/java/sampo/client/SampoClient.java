@@ -49,6 +49,7 @@ import sampo.etcd.etcdserverpb.WatchCreateRequest;
 import sampo.etcd.mvccpb.KeyValue;
 import sampo.tls.ClientContext;
 import sampo.util.AbsentPekko;
+import sampo.util.threads.Waits;
 
 /// A client of a Sampo cluster, or of any etcd. Thread-safe; an application needs one instance.
 ///
@@ -81,6 +82,9 @@ public final class SampoClient implements AutoCloseable {
   static {
     AbsentPekko.permitReflection();
   }
+
+  /// Most leaders stop at once, and [#close] then returns without threads.
+  private static final Duration LISTENERS_STOP_WITHIN = Duration.ofMillis(300);
 
   private final ClientHost host;
   private final ClientThreads threads;
@@ -488,11 +492,17 @@ public final class SampoClient implements AutoCloseable {
   /// A client of [#connect] or [#builder] also ends its threads, and waits for that. An actor
   /// system of the application keeps running.
   ///
-  /// If another thread holds a [sampo.coordination.FencedLock], its session and the threads of the
-  /// client end only after its last `unlock`. This method does not wait for that.
+  /// While another thread holds a [sampo.coordination.FencedLock], or the listener of a leader has
+  /// not stopped, that session and the threads of the client live on. This method waits only a
+  /// moment for them.
   @Override
   public void close() {
     var sessions = calls.closeExceptSessions();
+    try {
+      Waits.interruptibly(sessions, LISTENERS_STOP_WITHIN);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+    }
     if (sessions.isDone()) {
       end();
     } else {

@@ -78,7 +78,7 @@ public final class Session extends Recipes {
     }
   }
 
-  /// Keeps the lease alive for the threads that hold locks when the client is closed.
+  /// Keeps the lease alive for the owners that are still at work when the client is closed.
   void outliveClient() {
     outlivesClient = true;
   }

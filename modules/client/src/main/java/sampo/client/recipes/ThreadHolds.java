@@ -28,6 +28,8 @@ public final class ThreadHolds<P extends Place> {
   /// The names for which a thread remembers a [Refusal].
   private static final int REFUSALS = 64;
 
+  private static final int FEW_THREADS = 100;
+
   /// The end of a thread sends no signal, so a closed session looks for it.
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
 
@@ -137,7 +139,7 @@ public final class ThreadHolds<P extends Place> {
   }
 
   private void checkUntil(CompletableFuture<Void> unlocked) {
-    check();
+    checkAll();
     if (hasClientEnded.getAsBoolean()) {
       unlocked.complete(null);
     } else if (!unlocked.isDone()) {
@@ -145,8 +147,19 @@ public final class ThreadHolds<P extends Place> {
     }
   }
 
-  /// Lets a closed session end if the last lock is released.
+  /// Lets a closed session end if the last lock is released. With many threads that is left to the
+  /// timer, or each of their unlocks would look at all of them.
   public void check() {
+    if (!closings.isEmpty() && threadCount() <= FEW_THREADS) {
+      checkAll();
+    }
+  }
+
+  private synchronized int threadCount() {
+    return byThread.size();
+  }
+
+  private void checkAll() {
     if (!closings.isEmpty() && heldByOthers().findAny().isEmpty()) {
       closings.forEach(unlocked -> unlocked.complete(null));
     }

@@ -32,7 +32,7 @@ import sampo.etcd.EtcdError;
 /// The deadlines of locks, of closing and of a cache's freshness, in the virtual time of the
 /// client. Each endpoint is a [GrpcProxy] before the same member.
 @Timeout(180)
-final class DeadlinesTest {
+final class LockDeadlinesTest {
 
   private static final Duration TTL = Duration.ofDays(100);
 
