@@ -258,13 +258,33 @@ abstract class ApplicationThreadRules extends CoordinationFixture {
   }
 
   @Test
-  void listenersThatCloseTheirSessionDoNotWaitForEachOther() {
+  void aListenerThatClosesItsSessionLeadsUntilItReturns() {
+    var turns = new Turns();
+    var closed = new CompletableFuture<Void>();
+    var stopped = new CompletableFuture<Void>();
+    turns.atGain =
+        () -> {
+          session.close();
+          closed.complete(null);
+          stopped.join();
+        };
+    session.leaderLatch(name, "me", turns);
+    get(closed);
+    assertThat(accepts(turns.fences.getFirst())).isTrue();
+    stopped.complete(null);
+    await(() -> !session.isAlive());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void listenersThatEndAllLatchesDoNotWaitForEachOther(boolean pauses) {
+    Runnable end = pauses ? session::pauseLatches : session::close;
     var closed = new AtomicInteger();
     for (var election : List.of(name + "-a", name + "-b")) {
       var turns = new Turns();
       turns.atLoss =
           () -> {
-            session.close();
+            end.run();
             closed.incrementAndGet();
           };
       session.leaderLatch(election, "me", turns);

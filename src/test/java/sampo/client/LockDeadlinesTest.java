@@ -220,6 +220,7 @@ final class LockDeadlinesTest {
       var closed = session.closeAsync();
       time.jump(Application.TIMEOUT);
       get(closed);
+      get(session.closeAsync());
       assertThat(log.await(name)).singleElement().asString().contains("lives on");
       client.close();
       for (int renewal = 0; renewal < 5; renewal++) {

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -54,6 +55,10 @@ public final class RenewingSession extends Recipes implements AutoCloseable {
   private final ThreadHolds<LockWaiter> holds;
   private final Latches latches = new Latches();
   private final Set<LockCall> openCalls = ConcurrentHashMap.newKeySet();
+
+  /// Completes when the first [#close] returns. A later one waits no longer for the owners.
+  private final AtomicReference<@Nullable CompletableFuture<Void>> firstClose =
+      new AtomicReference<>();
 
   /// Completes when the session is closed, and its revocation has ended.
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -201,8 +206,9 @@ public final class RenewingSession extends Recipes implements AutoCloseable {
   /// more**. Until then the session lives on, even if the client is closed. All other locks end
   /// with the lease, including those of the thread that calls this method.
   ///
-  /// It blocks until the revocation, but for less than the timeout of a request. A lease that
-  /// cannot be revoked expires. It throws nothing, and a second call is harmless.
+  /// Within the listener of a latch it does not block. Elsewhere, hold nothing that a listener
+  /// needs. It blocks until the revocation, but for less than the timeout of a request. A lease
+  /// that cannot be revoked expires. It throws nothing, and a second call is harmless.
   @Override
   public void close() {
     Waits.uninterruptibly(endWithinTimeout());
@@ -214,8 +220,20 @@ public final class RenewingSession extends Recipes implements AutoCloseable {
   }
 
   private CompletableFuture<Void> endWithinTimeout() {
-    var revoked = end(holds.close()).thenCompose(stopped -> inner().awaitRelease(revoke()));
-    return inner().within(inner().longestRelease(), revoked).thenRun(this::warnOfHolders);
+    var idle = end(holds.close());
+    var revoked = idle.thenCompose(stopped -> inner().awaitRelease(revoke()));
+    if (latches.isInListener()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    var over = inner().within(inner().longestRelease(), revoked);
+    var first = firstClose.compareAndExchange(null, over);
+    if (first == null) {
+      return over.thenRun(this::warnOfHolders);
+    }
+    if (!idle.isDone()) {
+      first.thenRun(() -> over.complete(null));
+    }
+    return over;
   }
 
   private void warnOfHolders() {

@@ -2,9 +2,11 @@ package sampo.client;
 
 import com.google.protobuf.ByteString;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
@@ -33,8 +35,11 @@ final class StandingCandidate implements LeaderLatch, Latches.Latch {
 
   private static final Logger LOGGER = LoggerFactory.getLogger("sampo.client");
 
-  /// A listener that calls `System.exit` never returns, and sends no signal.
+  /// A listener that can never return sends no signal.
   private static final Duration EXIT_CHECK_INTERVAL = Duration.ofMillis(250);
+
+  /// The threads that run the listener of any latch, and whether each waits for another listener.
+  private static final Map<Thread, Boolean> LISTENERS = new ConcurrentHashMap<>();
 
   /// The wish of the application. It changes only under `lock`.
   private enum Mode {
@@ -60,7 +65,7 @@ final class StandingCandidate implements LeaderLatch, Latches.Latch {
   /// Incomplete from just before a gain until the listener has returned from the loss.
   private volatile CompletableFuture<Void> stopped = CompletableFuture.completedFuture(null);
 
-  /// As `stopped`, but also complete once the listener has closed the session itself.
+  /// As `stopped`, but also complete once the listener has called `System.exit`.
   private volatile CompletableFuture<Void> revocable = stopped;
 
   /// Completes when a paused candidate stands again. It changes only under `lock`.
@@ -107,7 +112,7 @@ final class StandingCandidate implements LeaderLatch, Latches.Latch {
   @Override
   public CompletableFuture<Void> stop() {
     leave(Mode.CLOSED);
-    if (isInListener() || isListenerExiting()) {
+    if (isListenerExiting()) {
       revocable.complete(null);
     }
     return revocable;
@@ -224,6 +229,7 @@ final class StandingCandidate implements LeaderLatch, Latches.Latch {
   /// @return whether the listener has returned normally
   private boolean tell(Runnable call) {
     listening = Thread.currentThread();
+    LISTENERS.put(Thread.currentThread(), false);
     try {
       call.run();
       return true;
@@ -232,6 +238,7 @@ final class StandingCandidate implements LeaderLatch, Latches.Latch {
       return false;
     } finally {
       listening = null;
+      LISTENERS.remove(Thread.currentThread());
     }
   }
 
@@ -283,7 +290,16 @@ final class StandingCandidate implements LeaderLatch, Latches.Latch {
     return thread != null && JvmShutdown.isAwaitedBy(thread);
   }
 
-  private boolean isInListener() {
+  /// Listeners that close or pause each other's latches would wait forever.
+  private boolean mayWaitForThisThread() {
+    var thread = listening;
+    return thread != null
+        && LISTENERS.containsKey(Thread.currentThread())
+        && LISTENERS.getOrDefault(thread, false);
+  }
+
+  @Override
+  public boolean isInListener() {
     return Thread.currentThread().equals(listening);
   }
 
@@ -294,6 +310,7 @@ final class StandingCandidate implements LeaderLatch, Latches.Latch {
     if (isInListener()) {
       return;
     }
+    LISTENERS.replace(Thread.currentThread(), true);
     var again = resumed;
     var listened = CompletableFuture.anyOf(stopped, again);
     try {
@@ -303,7 +320,7 @@ final class StandingCandidate implements LeaderLatch, Latches.Latch {
             .thenRun(() -> warnUnless(listened.isDone()));
       }
       while (!Waits.interruptibly(listened, EXIT_CHECK_INTERVAL)) {
-        if (isListenerExiting()) {
+        if (isListenerExiting() || mayWaitForThisThread()) {
           listened.cancel(false);
           return;
         }
@@ -312,6 +329,8 @@ final class StandingCandidate implements LeaderLatch, Latches.Latch {
     } catch (InterruptedException interrupted) {
       listened.cancel(false);
       Thread.currentThread().interrupt();
+    } finally {
+      LISTENERS.replace(Thread.currentThread(), false);
     }
   }
 

@@ -19,8 +19,11 @@ public final class Latches {
 
     /// Leaves the election for good, without blocking.
     ///
-    /// @return completes when the listener has stopped; immediately within the listener
+    /// @return completes when the listener has stopped
     CompletableFuture<Void> stop();
+
+    /// Whether the current thread runs the listener.
+    boolean isInListener();
 
     /// Blocks until a latch that is paused or closed has left the election.
     void awaitResignation();
@@ -57,9 +60,14 @@ public final class Latches {
     List.copyOf(open).forEach(Latch::resume);
   }
 
+  /// Whether the current thread runs the listener of any of them.
+  public synchronized boolean isInListener() {
+    return open.stream().anyMatch(Latch::isInListener);
+  }
+
   /// Closes all without blocking.
   ///
-  /// @return completes when their listeners have stopped, except for one that is calling this
+  /// @return completes when their listeners have stopped
   public CompletableFuture<Void> close() {
     List<Latch> closed;
     synchronized (this) {
