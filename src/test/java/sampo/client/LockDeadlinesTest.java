@@ -257,7 +257,11 @@ final class LockDeadlinesTest {
         assertThat(RecipeRules.keysOf(direct, name)).hasSize(2);
         time.jump(Duration.ofDays(1));
         assertThat(time.get(refused)).isEqualTo("false");
-        await(() -> proxy.watches() == 0);
+        // A poll that the jump has caused may open another stream, which ends with that poll.
+        time.until(() -> {
+          time.jump(ATTEMPT.dividedBy(2));
+          return proxy.watches() == 0;
+        });
       }
       var next = poller.submit(() -> LockCaller.Call.TRY_FOR_LONG.make(lock));
       time.until(() -> proxy.watches() == 1);
