@@ -24,9 +24,9 @@ import sampo.util.threads.Waits;
 ///
 /// A timed wait needs a key for its place in the order, and so writes two revisions even if it
 /// fails. A thread that polls a lock, as Spring Integration's leader election does, would write
-/// them for days. So a thread whose waits for one owner have failed twice, and that waits no longer
-/// again, stays outside the queue until that owner has gone. Callers who come meanwhile pass it, as
-/// they could between two of its calls.
+/// them for days. So a thread whose waits for one owner have failed twice stays outside the queue
+/// until that owner has gone, unless it asks for more time than before. Callers who come meanwhile
+/// pass it, as they could between two of its calls.
 record BlockingLock(RenewingSession session, String name) implements FencedLock {
 
   /// A way to block.

@@ -35,7 +35,7 @@ final class StandingCandidate implements LeaderLatch, Latches.Latch {
 
   private static final Logger LOGGER = LoggerFactory.getLogger("sampo.client");
 
-  /// A listener that can never return sends no signal.
+  /// The time between two checks for a listener that can never return.
   private static final Duration EXIT_CHECK_INTERVAL = Duration.ofMillis(250);
 
   /// The threads that run the listener of any latch, and whether each waits for another listener.
@@ -64,9 +64,6 @@ final class StandingCandidate implements LeaderLatch, Latches.Latch {
 
   /// Incomplete from just before a gain until the listener has returned from the loss.
   private volatile CompletableFuture<Void> stopped = CompletableFuture.completedFuture(null);
-
-  /// As `stopped`, but also complete once the listener has called `System.exit`.
-  private volatile CompletableFuture<Void> revocable = stopped;
 
   /// Completes when a paused candidate stands again. It changes only under `lock`.
   private volatile CompletableFuture<Void> resumed = new CompletableFuture<>();
@@ -112,10 +109,7 @@ final class StandingCandidate implements LeaderLatch, Latches.Latch {
   @Override
   public CompletableFuture<Void> stop() {
     leave(Mode.CLOSED);
-    if (isListenerExiting()) {
-      revocable.complete(null);
-    }
-    return revocable;
+    return isListenerExiting() ? CompletableFuture.completedFuture(null) : stopped;
   }
 
   private void leave(Mode next) {
@@ -194,9 +188,7 @@ final class StandingCandidate implements LeaderLatch, Latches.Latch {
   }
 
   private void lead(LockWaiter place) {
-    var leadership = new CompletableFuture<Void>();
-    revocable = leadership.copy();
-    stopped = leadership;
+    stopped = new CompletableFuture<>();
     if (mode != Mode.STANDING || !place.isHeld()) {
       resign(place, this::stand);
       return;

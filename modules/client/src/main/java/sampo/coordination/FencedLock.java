@@ -58,8 +58,9 @@ public interface FencedLock extends Lock {
   /// Without a response, it throws as [#tryLock()] does. In a burst of the client's own lock calls,
   /// it waits for its response as long as the others get theirs.
   ///
-  /// A thread that polls writes only twice for each owner: after two waits have failed, one that is
-  /// no longer takes its place in the order only when that owner has gone.
+  /// After two of its waits for one owner have failed, a thread stays outside the queue until that
+  /// owner has gone, unless it asks for more time. So polling writes nothing, but later callers can
+  /// pass the thread.
   ///
   /// @return false if, by the last response of a member, another thread has the lock or waits for
   ///   it; or if the time was spent behind other requests of the client

@@ -19,7 +19,7 @@ public final class Latches {
 
     /// Leaves the election for good, without blocking.
     ///
-    /// @return completes when the listener has stopped
+    /// @return completes when the listener has stopped, or at once if it has called `System.exit`
     CompletableFuture<Void> stop();
 
     /// Whether the current thread runs the listener.
