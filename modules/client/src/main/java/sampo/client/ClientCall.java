@@ -14,6 +14,7 @@ import sampo.client.requests.ClientRequest;
 import sampo.client.requests.ClientWriter;
 import sampo.client.requests.InFlightLimit;
 import sampo.client.requests.Route;
+import sampo.client.requests.Sender;
 import sampo.client.transport.CallDeadline;
 import sampo.client.transport.ClientThreads;
 import sampo.client.transport.MemberConnection;
@@ -52,7 +53,7 @@ final class ClientCall<R> {
   private final ClientRequest<R> request;
   private final @Nullable ClientWriter writer;
   private final ObservedRequest observed;
-  private final boolean isOfSession;
+  private final Sender sender;
   private final CallDeadline deadline;
   private final CallOutcome<R> outcome;
   private final Set<MemberConnection> tried = new HashSet<>();
@@ -68,8 +69,8 @@ final class ClientCall<R> {
       ClientRequest<R> request,
       @Nullable ClientWriter writer,
       ObservedRequest observed,
-      boolean isOfSession) {
-    this.isOfSession = isOfSession;
+      Sender sender) {
+    this.sender = sender;
     this.writer = writer;
     this.observed = observed;
     this.threads = threads;
@@ -80,8 +81,8 @@ final class ClientCall<R> {
     this.outcome = new CallOutcome<>(request, route, deadline, writer != null);
   }
 
-  boolean isOfSession() {
-    return isOfSession;
+  Sender sender() {
+    return sender;
   }
 
   ClientRequest<R> request() {
@@ -230,7 +231,7 @@ final class ClientCall<R> {
   /// Completes as a step does, or with `instead` if the member hangs.
   private <T> CompletionStage<T> unlessHung(
       MemberConnection connection, CompletionStage<T> step, T instead) {
-    if (!isOfSession || !route.hasOthers()) {
+    if (sender != Sender.SESSION || !route.hasOthers()) {
       return step;
     }
     var first = step.toCompletableFuture().copy();

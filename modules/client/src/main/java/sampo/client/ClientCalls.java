@@ -21,6 +21,8 @@ import sampo.client.requests.ClientWriter;
 import sampo.client.requests.HistoryChanges;
 import sampo.client.requests.InFlightLimit;
 import sampo.client.requests.Route;
+import sampo.client.requests.Sender;
+import sampo.client.requests.Turn;
 import sampo.client.transport.ClientHost;
 import sampo.client.transport.ClientThreads;
 
@@ -93,7 +95,8 @@ final class ClientCalls implements AutoCloseable {
   /// write may be a session's, and has had its turn already.
   private CompletionStage<Long> register(ClientSettings settings, Route route) {
     var timeout = settings.timeout().multipliedBy(9).dividedBy(10);
-    return startOwn(settings.withTimeout(timeout), route, ClientRequest.registration(), false, true)
+    return startForSession(
+            settings.withTimeout(timeout), route, ClientRequest.registration(), Turn.SKIPPED)
         .thenApply(WriterResponse::getWriter);
   }
 
@@ -115,7 +118,7 @@ final class ClientCalls implements AutoCloseable {
   <R> CompletionStage<R> startFor(ClientSettings settings, Route route, ClientRequest<R> request) {
     var observed = ObservedRequest.ofApplication(request.kind().name(), observers, threads.time());
     var heard = new CompletableFuture<R>();
-    start(settings, route, request, observed, isLimited(request), false)
+    start(settings, route, request, observed, turnOf(request), Sender.APPLICATION)
         .whenComplete((response, failure) ->
             threads
                 .callbacks()
@@ -129,38 +132,31 @@ final class ClientCalls implements AutoCloseable {
   /// Starts a request of the client itself, as for a watch. Its stage runs on the threads of the
   /// client.
   <R> CompletionStage<R> start(ClientSettings settings, Route route, ClientRequest<R> request) {
-    return startOwn(settings, route, request, isLimited(request), false);
+    return startOwn(settings, route, request, turnOf(request), Sender.APPLICATION);
   }
 
   /// As [#start], for a rare request that must not wait for those of a busy application.
   <R> CompletionStage<R> startWithoutWait(
       ClientSettings settings, Route route, ClientRequest<R> request) {
-    return startOwn(settings, route, request, false, false);
+    return startOwn(settings, route, request, Turn.SKIPPED, Sender.APPLICATION);
   }
 
-  /// As [#start], for a session. It retries its writes, so they leave a member that hangs; and it
-  /// may outlive [#closeExceptSessions].
-  ///
-  /// @param waits whether the request waits for its turn
+  /// As [#start], for a [Sender#SESSION].
   <R> CompletionStage<R> startForSession(
-      ClientSettings settings, Route route, ClientRequest<R> request, boolean waits) {
-    return startOwn(settings, route, request, waits, true);
+      ClientSettings settings, Route route, ClientRequest<R> request, Turn turn) {
+    return startOwn(settings, route, request, turn, Sender.SESSION);
   }
 
-  private static boolean isLimited(ClientRequest<?> request) {
-    return !UNLIMITED.contains(request.kind());
+  private static Turn turnOf(ClientRequest<?> request) {
+    return UNLIMITED.contains(request.kind()) ? Turn.SKIPPED : Turn.AWAITED;
   }
 
   private <R> CompletionStage<R> startOwn(
-      ClientSettings settings,
-      Route route,
-      ClientRequest<R> request,
-      boolean isLimited,
-      boolean isOfSession) {
+      ClientSettings settings, Route route, ClientRequest<R> request, Turn turn, Sender sender) {
     var observed =
         ObservedRequest.ofClient(
             request.kind().name(), observers, threads.time(), threads.callbacks());
-    var answer = start(settings, route, request, observed, isLimited, isOfSession);
+    var answer = start(settings, route, request, observed, turn, sender);
     answer.whenComplete((response, failure) -> observed.endSoon(failure, threads.callbacks()));
     return answer;
   }
@@ -170,9 +166,9 @@ final class ClientCalls implements AutoCloseable {
       Route route,
       ClientRequest<R> request,
       ObservedRequest observed,
-      boolean isLimited,
-      boolean isOfSession) {
-    if (isClosedFor(isOfSession)) {
+      Turn turn,
+      Sender sender) {
+    if (isClosedFor(sender)) {
       return CompletableFuture.failedFuture(new ClientException.Closed());
     }
     if (request.bytes().size() > maxBytes) {
@@ -184,10 +180,9 @@ final class ClientCalls implements AutoCloseable {
                   + " of the client, below sampo.client)"));
     }
     var numbering = request.isWrite() ? writer : null;
-    var call =
-        new ClientCall<>(threads, settings, route, request, numbering, observed, isOfSession);
+    var call = new ClientCall<>(threads, settings, route, request, numbering, observed, sender);
     var examination = history.examination(request);
-    if (!isLimited) {
+    if (turn == Turn.SKIPPED) {
       return start(call, examination, null);
     }
     var place = limit.enter(request.bytes().size(), () -> beginAfterWait(call));
@@ -198,7 +193,7 @@ final class ClientCalls implements AutoCloseable {
 
   /// The requests that [#close] ends must not make way for others.
   private void beginAfterWait(ClientCall<?> call) {
-    if (isClosedFor(call.isOfSession())) {
+    if (isClosedFor(call.sender())) {
       call.close();
     } else {
       call.beginAfterWait();
@@ -222,12 +217,12 @@ final class ClientCalls implements AutoCloseable {
           }
           if (failure == null) {
             examination.accept(response);
-            noteResponse(call.request(), call.isOfSession());
+            noteResponse(call.request(), call.sender());
           }
           ClientThreads.complete(heard, response, failure);
           limit.startWaiting();
         });
-    if (isClosedFor(call.isOfSession())) {
+    if (isClosedFor(call.sender())) {
       call.close();
     } else if (place == null || !place.waits()) {
       call.begin();
@@ -235,13 +230,13 @@ final class ClientCalls implements AutoCloseable {
     return heard;
   }
 
-  private void noteResponse(ClientRequest<?> request, boolean isOfSession) {
+  private void noteResponse(ClientRequest<?> request, Sender sender) {
     var kind = request.kind();
     if (request.isWrite() || kind == AskProtocol.Kind.LEASE_KEEP_ALIVE) {
       releaseDeadline.reset();
     }
     if (request.isWrite() || kind == AskProtocol.Kind.RANGE) {
-      responses.count(isOfSession && kind == AskProtocol.Kind.TXN);
+      responses.count(sender == Sender.SESSION && kind == AskProtocol.Kind.TXN);
     }
   }
 
@@ -280,8 +275,8 @@ final class ClientCalls implements AutoCloseable {
     return ended;
   }
 
-  private boolean isClosedFor(boolean isOfSession) {
-    return isOfSession ? ended : closed;
+  private boolean isClosedFor(Sender sender) {
+    return sender == Sender.SESSION ? ended : closed;
   }
 
   /// Asks a session before the client is closed.
@@ -313,7 +308,7 @@ final class ClientCalls implements AutoCloseable {
     var over = CompletableFuture.allOf(sessions);
     if (!over.isDone()) {
       atClose.forEach(Runnable::run);
-      calls.stream().filter(call -> !call.isOfSession()).forEach(ClientCall::close);
+      calls.stream().filter(call -> call.sender() != Sender.SESSION).forEach(ClientCall::close);
     }
     return over;
   }

@@ -12,6 +12,7 @@ import sampo.client.recipes.ReleaseDeadline;
 import sampo.client.requests.ClientRequest;
 import sampo.client.requests.HistoryChanges;
 import sampo.client.requests.Route;
+import sampo.client.requests.Turn;
 import sampo.client.transport.ClientThreads;
 import sampo.etcd.EtcdError;
 import sampo.etcd.EtcdException;
@@ -46,16 +47,16 @@ record InnerClient(
   private static final Duration BACKOFF = Duration.ofSeconds(1);
 
   CompletionStage<RangeResponse> get(RangeRequest request) {
-    return calls.startForSession(settings, route, ClientRequest.of(request), true);
+    return calls.startForSession(settings, route, ClientRequest.of(request), Turn.AWAITED);
   }
 
   CompletionStage<TxnResponse> txn(TxnRequest request) {
-    return calls.startForSession(settings, route, ClientRequest.of(request), true);
+    return calls.startForSession(settings, route, ClientRequest.of(request), Turn.AWAITED);
   }
 
   /// Sends a rare request of a session, which does not wait for those of a busy application.
   <R> CompletionStage<R> sendNow(ClientRequest<R> request) {
-    return calls.startForSession(settings, route, request, false);
+    return calls.startForSession(settings, route, request, Turn.SKIPPED);
   }
 
   static ClientRequest<LeaseGrantResponse> grant(Duration ttl) {
@@ -74,7 +75,7 @@ record InnerClient(
     }
     long sent = nanoTime();
     return calls
-        .startForSession(settings, route, grant(ttl), true)
+        .startForSession(settings, route, grant(ttl), Turn.AWAITED)
         .thenApply(lease -> {
           var granted = Duration.ofSeconds(lease.getTTL());
           var keeper = new LeaseKeeper(lease.getID(), sent, granted, this);
@@ -93,7 +94,7 @@ record InnerClient(
             settings,
             route,
             ClientRequest.of(LeaseRevokeRequest.newBuilder().setID(lease).build()),
-            true)
+            Turn.AWAITED)
         .exceptionallyCompose(failure ->
             isLeaseGone(failure)
                 ? CompletableFuture.completedFuture(LeaseRevokeResponse.getDefaultInstance())
@@ -108,7 +109,7 @@ record InnerClient(
 
   CompletionStage<LeaseTimeToLiveResponse> timeToLive(long lease, boolean keys) {
     var request = LeaseTimeToLiveRequest.newBuilder().setID(lease).setKeys(keys).build();
-    return calls.startForSession(settings, route, ClientRequest.of(request), true);
+    return calls.startForSession(settings, route, ClientRequest.of(request), Turn.AWAITED);
   }
 
   static boolean isLeaseGone(Throwable failure) {
@@ -124,7 +125,7 @@ record InnerClient(
     long seen = calls.history().seen().revision();
     return calls
         .startForSession(
-            settings.withTimeouts(timeout, attempt), route, ClientRequest.of(request), false)
+            settings.withTimeouts(timeout, attempt), route, ClientRequest.of(request), Turn.SKIPPED)
         .thenApply(renewed -> {
           if (renewed.getHeader().getRevision() < seen) {
             checkHistory();
