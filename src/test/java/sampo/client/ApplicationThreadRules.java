@@ -22,12 +22,14 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import sampo.client.recipes.Latches;
 import sampo.coordination.FencedLock;
 import sampo.coordination.Leader;
 import sampo.coordination.LockLostException;
@@ -292,6 +294,35 @@ abstract class ApplicationThreadRules extends CoordinationFixture {
     }
     get(session.closeAsync());
     await(() -> closed.get() == 2);
+  }
+
+  @Test
+  void aListenerWaitsForAnotherOneThatWaitsForAThird() throws InterruptedException {
+    var released = new CompletableFuture<Void>();
+    var returned = new CountDownLatch(1);
+    var last = new Turns();
+    last.atLoss = released::join;
+    var third = session.leaderLatch(name + "-c", "me", last);
+    var middle = new Turns();
+    middle.atLoss = third::close;
+    var second = session.leaderLatch(name + "-b", "me", middle);
+    var first = new Turns();
+    first.atLoss =
+        () -> {
+          second.close();
+          returned.countDown();
+        };
+    var latch = session.leaderLatch(name + "-a", "me", first);
+    List.of(first, middle, last).forEach(turns -> turns.await(1));
+    Thread.startVirtualThread(latch::close);
+    last.await(2);
+    try {
+      assertThat(returned.await(3 * Latches.CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS))
+          .isFalse();
+    } finally {
+      released.complete(null);
+    }
+    returned.await();
   }
 
   @Test

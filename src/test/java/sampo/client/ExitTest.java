@@ -8,7 +8,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import sampo.api.grpc.ClientPort;
 
 /// An owner calls `System.exit`, and a shutdown hook closes what it owns.
@@ -28,6 +28,13 @@ final class ExitTest {
         session.reentrantLock("owned").lock();
         System.exit(STATUS);
       }
+      if (arguments[1].equals("lost")) {
+        var exiting = new Turns();
+        exiting.atLoss = () -> System.exit(STATUS);
+        session.leaderLatch("owned", "me", exiting).await(hour);
+        session.close();
+        new CountDownLatch(1).await();
+      }
       var hooked = new CountDownLatch(1);
       var turns = new Turns();
       turns.atGain =
@@ -42,9 +49,10 @@ final class ExitTest {
     }
   }
 
+  /// The work of a leader runs on other threads, until the JVM halts. So its key must stay.
   @ParameterizedTest
-  @ValueSource(strings = {"lock", "latch"})
-  void theJvmEndsAndLeavesNoKey(String recipe) throws Exception {
+  @CsvSource({"lock, 0", "gained, 1", "lost, 1"})
+  void theJvmEndsAndLeavesOnlyTheKeyOfALeader(String recipe, int keys) throws Exception {
     try (var port = new ClientPort();
         var client = CoordinationFixture.builder("127.0.0.1:" + port.port()).connect()) {
       var owner =
@@ -55,7 +63,7 @@ final class ExitTest {
       try {
         assertThat(owner.waitFor(90, TimeUnit.SECONDS)).isTrue();
         assertThat(owner.exitValue()).isEqualTo(STATUS);
-        assertThat(RecipeRules.keysOf(client, "owned")).isEmpty();
+        assertThat(RecipeRules.keysOf(client, "owned")).hasSize(keys);
       } finally {
         owner.destroyForcibly();
       }

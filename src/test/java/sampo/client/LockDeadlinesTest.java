@@ -210,6 +210,19 @@ final class LockDeadlinesTest {
     assertThat(get(closed.result())).isTrue();
   }
 
+  /// As from two shutdown hooks.
+  @Test
+  void aClientThatIsClosedLetsTheRevocationOfItsSessionEnd() {
+    var session = open(client);
+    time.get(session.lock(name));
+    proxy.hang();
+    var _ = session.closeAsync();
+    client.close();
+    assertThat(client.inner().calls().hasEnded()).isFalse();
+    time.jump(Application.TIMEOUT);
+    await(client.inner().calls()::hasEnded);
+  }
+
   @Test
   void aClosedSessionIsRenewedForAThreadThatHoldsALock() {
     var session = client.session(Duration.ofDays(6));

@@ -220,12 +220,14 @@ public final class RenewingSession extends Recipes implements AutoCloseable {
   }
 
   private CompletableFuture<Void> endWithinTimeout() {
-    var idle = end(holds.close());
+    var unlocked = holds.close();
+    var idle = end(unlocked);
     var revoked = idle.thenCompose(stopped -> inner().awaitRelease(revoke()));
     if (latches.isInListener()) {
       return CompletableFuture.completedFuture(null);
     }
     var over = inner().within(inner().longestRelease(), revoked);
+    endIfStuck(over, unlocked, idle);
     var first = firstClose.compareAndExchange(null, over);
     if (first == null) {
       return over.thenRun(this::warnOfHolders);
@@ -234,6 +236,25 @@ public final class RenewingSession extends Recipes implements AutoCloseable {
       first.thenRun(() -> over.complete(null));
     }
     return over;
+  }
+
+  /// A listener that has called `System.exit` never returns, and its work may go on until the JVM
+  /// halts. So only the wait ends: the session lives as long as the JVM, and then expires.
+  private void endIfStuck(
+      CompletableFuture<Void> wait,
+      CompletableFuture<Void> unlocked,
+      CompletableFuture<Void> idle) {
+    if (wait.isDone() || idle.isDone()) {
+      return;
+    }
+    if (unlocked.isDone() && latches.areLeadersStuck()) {
+      wait.complete(null);
+    } else {
+      inner()
+          .threads()
+          .pause(Latches.CHECK_INTERVAL)
+          .thenRun(() -> endIfStuck(wait, unlocked, idle));
+    }
   }
 
   private void warnOfHolders() {
@@ -247,10 +268,11 @@ public final class RenewingSession extends Recipes implements AutoCloseable {
   ///
   /// @return completes when this session needs the client no more
   private CompletableFuture<Void> clientCloses() {
+    boolean mustRevoke = isClosed() || latches.hasLeader();
     var unlocked = holds.close();
     var stopped = latches.close();
     var session = latest();
-    if ((unlocked.isDone() && stopped.isDone()) || session == null) {
+    if (session == null || (!mustRevoke && unlocked.isDone() && stopped.isDone())) {
       return CompletableFuture.completedFuture(null);
     }
     session.outliveClient();
@@ -385,8 +407,12 @@ public final class RenewingSession extends Recipes implements AutoCloseable {
 
   /// Whether this session or its client is closed.
   boolean isOver() {
+    return isClosed() || inner().calls().isClosed();
+  }
+
+  private boolean isClosed() {
     synchronized (state) {
-      return isClosed || inner().calls().isClosed();
+      return isClosed;
     }
   }
 

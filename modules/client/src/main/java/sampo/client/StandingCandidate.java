@@ -2,6 +2,7 @@ package sampo.client;
 
 import com.google.protobuf.ByteString;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -35,11 +36,8 @@ final class StandingCandidate implements LeaderLatch, Latches.Latch {
 
   private static final Logger LOGGER = LoggerFactory.getLogger("sampo.client");
 
-  /// The time between two checks for a listener that can never return.
-  private static final Duration EXIT_CHECK_INTERVAL = Duration.ofMillis(250);
-
-  /// The threads that run the listener of any latch, and whether each waits for another listener.
-  private static final Map<Thread, Boolean> LISTENERS = new ConcurrentHashMap<>();
+  /// The threads that wait for the listener of any latch. Listeners can be among them.
+  private static final Map<Thread, StandingCandidate> AWAITED = new ConcurrentHashMap<>();
 
   /// The wish of the application. It changes only under `lock`.
   private enum Mode {
@@ -109,7 +107,7 @@ final class StandingCandidate implements LeaderLatch, Latches.Latch {
   @Override
   public CompletableFuture<Void> stop() {
     leave(Mode.CLOSED);
-    return isListenerExiting() ? CompletableFuture.completedFuture(null) : stopped;
+    return stopped;
   }
 
   private void leave(Mode next) {
@@ -221,7 +219,6 @@ final class StandingCandidate implements LeaderLatch, Latches.Latch {
   /// @return whether the listener has returned normally
   private boolean tell(Runnable call) {
     listening = Thread.currentThread();
-    LISTENERS.put(Thread.currentThread(), false);
     try {
       call.run();
       return true;
@@ -230,7 +227,6 @@ final class StandingCandidate implements LeaderLatch, Latches.Latch {
       return false;
     } finally {
       listening = null;
-      LISTENERS.remove(Thread.currentThread());
     }
   }
 
@@ -277,17 +273,23 @@ final class StandingCandidate implements LeaderLatch, Latches.Latch {
     stopped.thenRun(() -> session.latches().remove(this));
   }
 
-  private boolean isListenerExiting() {
+  @Override
+  public boolean isListenerStuck() {
+    var seen = new HashSet<Thread>();
     var thread = listening;
-    return thread != null && JvmShutdown.isAwaitedBy(thread);
+    while (thread != null && seen.add(thread)) {
+      if (thread.equals(Thread.currentThread()) || JvmShutdown.isAwaitedBy(thread)) {
+        return true;
+      }
+      var awaited = AWAITED.get(thread);
+      thread = awaited == null ? null : awaited.listening;
+    }
+    return false;
   }
 
-  /// Listeners that close or pause each other's latches would wait forever.
-  private boolean mayWaitForThisThread() {
-    var thread = listening;
-    return thread != null
-        && LISTENERS.containsKey(Thread.currentThread())
-        && LISTENERS.getOrDefault(thread, false);
+  @Override
+  public boolean hasGained() {
+    return !stopped.isDone();
   }
 
   @Override
@@ -295,14 +297,14 @@ final class StandingCandidate implements LeaderLatch, Latches.Latch {
     return Thread.currentThread().equals(listening);
   }
 
-  /// The caller may close the session next, which would let another leader begin. So the wait for
-  /// the listener has no time limit, but a warning.
+  /// The caller may next close what the leader's work needs. So the wait for the listener has no
+  /// time limit, but a warning.
   @Override
   public void awaitResignation() {
     if (isInListener()) {
       return;
     }
-    LISTENERS.replace(Thread.currentThread(), true);
+    AWAITED.put(Thread.currentThread(), this);
     var again = resumed;
     var listened = CompletableFuture.anyOf(stopped, again);
     try {
@@ -311,8 +313,8 @@ final class StandingCandidate implements LeaderLatch, Latches.Latch {
             .within(client.settings().timeout(), listened)
             .thenRun(() -> warnUnless(listened.isDone()));
       }
-      while (!Waits.interruptibly(listened, EXIT_CHECK_INTERVAL)) {
-        if (isListenerExiting() || mayWaitForThisThread()) {
+      while (!Waits.interruptibly(listened, Latches.CHECK_INTERVAL)) {
+        if (isListenerStuck()) {
           listened.cancel(false);
           return;
         }
@@ -322,7 +324,7 @@ final class StandingCandidate implements LeaderLatch, Latches.Latch {
       listened.cancel(false);
       Thread.currentThread().interrupt();
     } finally {
-      LISTENERS.replace(Thread.currentThread(), false);
+      AWAITED.remove(Thread.currentThread());
     }
   }
 

@@ -1,5 +1,6 @@
 package sampo.client.recipes;
 
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -7,6 +8,9 @@ import java.util.concurrent.CompletableFuture;
 
 /// The open leader latches of a session, and whether they are paused. Thread-safe.
 public final class Latches {
+
+  /// The time between two checks for a listener that can never return.
+  public static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
 
   /// A candidate that can leave its election, and come back.
   public interface Latch {
@@ -19,11 +23,18 @@ public final class Latches {
 
     /// Leaves the election for good, without blocking.
     ///
-    /// @return completes when the listener has stopped, or at once if it has called `System.exit`
+    /// @return completes when the listener has stopped
     CompletableFuture<Void> stop();
 
     /// Whether the current thread runs the listener.
     boolean isInListener();
+
+    /// Whether the listener cannot return while the current thread waits for it: it has called
+    /// `System.exit`, or waits for this thread, itself or through the listeners of other latches.
+    boolean isListenerStuck();
+
+    /// Whether the latch has gained the leadership, and its listener has not stopped yet.
+    boolean hasGained();
 
     /// Blocks until a latch that is paused or closed has left the election.
     void awaitResignation();
@@ -63,6 +74,16 @@ public final class Latches {
   /// Whether the current thread runs the listener of any of them.
   public synchronized boolean isInListener() {
     return open.stream().anyMatch(Latch::isInListener);
+  }
+
+  /// Whether the listener of any of them has not stopped.
+  public synchronized boolean hasLeader() {
+    return open.stream().anyMatch(Latch::hasGained);
+  }
+
+  /// Whether there are such listeners, and a wait for any of them is in vain.
+  public synchronized boolean areLeadersStuck() {
+    return hasLeader() && open.stream().filter(Latch::hasGained).allMatch(Latch::isListenerStuck);
   }
 
   /// Closes all without blocking.
