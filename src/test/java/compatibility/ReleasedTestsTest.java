@@ -58,8 +58,13 @@ final class ReleasedTestsTest {
           "sampo/pekko/ask",
           "sampo/pekko/state");
 
-  /// It fails for each flag that was added since the release. [NamesTest] guards the released ones.
-  private static final String REFERENCES = "sampo.cli.ReferenceTest";
+  /// The first fails for each flag that was added since the release; [NamesTest] guards the
+  /// released ones. The others test the files and class files of the release's own build.
+  private static final List<String> OMITTED =
+      List.of(
+          "sampo.cli.ReferenceTest",
+          "sampo.client.NamedClassesTest",
+          "sampo.client.WithoutPekkoTest");
 
   private static final String RUNNER = "src/test/java/compatibility/ReleasedTestRunner.java";
 
@@ -92,7 +97,7 @@ final class ReleasedTestsTest {
     var tests =
         files.stream()
             .map(this::className)
-            .filter(name -> name.endsWith("Test") && !name.equals(REFERENCES))
+            .filter(name -> name.endsWith("Test") && !OMITTED.contains(name))
             .filter(wanted)
             .toList();
     var results = run(tests);

@@ -52,6 +52,8 @@ final class ClientTlsTest {
     var port =
         (SSLServerSocket) sockets.createServerSocket(0, 9, InetAddress.getByName("127.0.0.1"));
     port.setNeedClientAuth(true);
+    // The timeout of a test cannot interrupt accept().
+    port.setSoTimeout(90_000);
     return port;
   }
 
@@ -122,7 +124,8 @@ final class ClientTlsTest {
                 .getBean(DefaultSslBundleRegistry.class)
                 .updateBundle("own", SslBundle.of(stores));
             var subject = nextClient(port);
-            while (subject.isEmpty()) {
+            // Connections from before the reload may still wait in the backlog.
+            for (int retry = 0; retry < 20 && subject.isEmpty(); retry++) {
               subject = nextClient(port);
             }
             assertThat(subject).isEqualTo("CN=renewed,O=test");
