@@ -191,16 +191,22 @@ abstract class ApplicationThreadRules extends CoordinationFixture {
   @Test
   void aShutdownDoesNotWaitForAThreadThatHasEnded() {
     var end = new CountDownLatch(1);
-    Task.start(() -> {
-      lock.lock();
-      end.await();
-      return null;
-    });
-    await(() -> session.heldLocks() == 1);
+    var locked = new CompletableFuture<Void>();
+    var owner =
+        Task.start(() -> {
+          lock.lock();
+          locked.complete(null);
+          end.await();
+          return null;
+        });
+    get(locked);
+    assertThat(session.heldLocks()).isOne();
     var closed = session.closeAsync();
     end.countDown();
     get(closed);
     assertThat(keys()).isEmpty();
+    // This keeps the thread from the garbage collector, which would end its hold too.
+    assertThat(owner.thread().isAlive()).isFalse();
   }
 
   @ParameterizedTest
