@@ -25,6 +25,8 @@ final class LockOwner {
   private static void own(String[] arguments) {
     var application = Application.start("remote");
     var client = SampoClient.create(application, arguments[0]);
+    // The time of a lease runs from its request on, and the first one of a JVM can take seconds.
+    client.get("connected").toCompletableFuture().join();
     var session = client.openSession(Duration.ofSeconds(5)).toCompletableFuture().join();
     var lock = session.lock(arguments[1], Duration.ofSeconds(60)).toCompletableFuture().join();
     System.out.println("token " + lock.fencingToken());

@@ -64,6 +64,7 @@ final class LockOwnersTest {
     try (var client = SampoClient.create(application, contact());
         var output = owner.inputReader()) {
       long token = read(output, "token");
+      get(client.get("connected"));
       signal(owner, "STOP");
       var session = get(client.openSession(Duration.ofSeconds(5)));
       var lock = get(session.lock("suspended", TIMEOUT));
