@@ -36,8 +36,8 @@ final class WithoutPekkoTest {
       ".*(grpc|netty|protobuf|guava|failureaccess|gson|perfmark|slf4j-api|typesafe|pcollections"
           + "|assertj).*[.]jar";
 
-  static URLClassLoader loader() throws IOException {
-    var urls = new ArrayList<URL>();
+  static URLClassLoader loader(URL... further) throws IOException {
+    var urls = new ArrayList<>(List.of(further));
     urls.add(Path.of("modules/client/target/classes").toUri().toURL());
     urls.add(WithoutPekkoTest.class.getProtectionDomain().getCodeSource().getLocation());
     for (var entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
@@ -149,5 +149,13 @@ final class WithoutPekkoTest {
             "MemberRouter",
             "ClientAddresses",
             "SecretEngines");
+  }
+
+  @Test
+  void theClientIsUsableBesideTheStarterWithoutSpring() throws Exception {
+    try (var loader = loader(Path.of("modules/spring/target/classes").toUri().toURL())) {
+      assertThat(loader.getResource("META-INF/services/sampo.util.AbsentPekko")).isNotNull();
+      assertThat(Class.forName(SampoClient.class.getName(), true, loader)).isNotNull();
+    }
   }
 }

@@ -79,6 +79,14 @@ public final class Node {
 
   /// @param rehearsal any argument makes the node load its classes, and exit
   public static void main(String[] rehearsal) throws IOException {
+    if (rehearsal.length > 0) {
+      // The actor system would keep a failed rehearsal alive, and the test waiting for it.
+      Thread.currentThread()
+          .setUncaughtExceptionHandler((_, failure) -> {
+            failure.printStackTrace();
+            Runtime.getRuntime().halt(1);
+          });
+    }
     var node = new Node();
     var host = node.system.address().getHost().orElseThrow();
     var http = HttpServer.create(new InetSocketAddress(host, HTTP_PORT), 0);

@@ -1,6 +1,8 @@
 package sampo.util;
 
+import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
+import org.slf4j.LoggerFactory;
 
 /// Lets reflection list the methods of the client although Pekko is missing.
 ///
@@ -12,9 +14,14 @@ public interface AbsentPekko {
   /// Makes the missing types loadable. A second call has no effect.
   void supplyTypes();
 
-  /// Runs the services on the class path.
+  /// Runs the services on the class path. The client needs none, so it works on if one cannot be
+  /// loaded, as that of the starter cannot without Spring.
   static void permitReflection() {
-    ServiceLoader.load(AbsentPekko.class, AbsentPekko.class.getClassLoader())
-        .forEach(AbsentPekko::supplyTypes);
+    try {
+      ServiceLoader.load(AbsentPekko.class, AbsentPekko.class.getClassLoader())
+          .forEach(AbsentPekko::supplyTypes);
+    } catch (ServiceConfigurationError | LinkageError unusable) {
+      LoggerFactory.getLogger(AbsentPekko.class).debug("no types of Pekko are supplied", unusable);
+    }
   }
 }
