@@ -155,7 +155,8 @@ final class WithoutPekkoTest {
   void theClientIsUsableBesideTheStarterWithoutSpring() throws Exception {
     try (var loader = loader(Path.of("modules/spring/target/classes").toUri().toURL())) {
       assertThat(loader.getResource("META-INF/services/sampo.util.AbsentPekko")).isNotNull();
-      assertThat(Class.forName(SampoClient.class.getName(), true, loader)).isNotNull();
+      var initialized = Class.forName(SampoClient.class.getName(), true, loader);
+      assertThat(initialized.getClassLoader()).isSameAs(loader);
     }
   }
 }
