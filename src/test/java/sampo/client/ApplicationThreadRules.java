@@ -183,8 +183,9 @@ abstract class ApplicationThreadRules extends CoordinationFixture {
       assertThat(on(worker, lock::isHeldByCurrentThread)).isTrue();
       on(worker, lock::unlock);
       get(closed);
-      await(() -> get(direct.leaseTimeToLive(lease, false)).getTTL() < 0);
       await(client.inner().calls()::hasEnded);
+      assertThat(keys()).isEmpty();
+      assertThat(get(direct.leaseTimeToLive(lease, false)).getTTL() < 0).isEqualTo(closesSession);
     }
   }
 
@@ -226,6 +227,20 @@ abstract class ApplicationThreadRules extends CoordinationFixture {
     get(closed);
     awaitKeys(0);
     await(client.inner().calls()::hasEnded);
+  }
+
+  /// The owner of a [HeldLock] has the rest of the lease to stop, as after a lost session.
+  @Test
+  void closingOnlyTheClientDeletesTheKeysOfLatchesAndNoOthers() throws InterruptedException {
+    var held = get(session.lock(name + "-held"));
+    assertThat(session.leaderLatch(name, "leader").await(TIMEOUT)).isTrue();
+    session.leaderLatch(name, "follower");
+    awaitKeys(2);
+    client.close();
+    get(held.lost());
+    await(client.inner().calls()::hasEnded);
+    assertThat(keys()).isEmpty();
+    assertThat(RecipeRules.keysOf(direct, name + "-held")).hasSize(1);
   }
 
   @Test

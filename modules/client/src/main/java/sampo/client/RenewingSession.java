@@ -63,6 +63,9 @@ public final class RenewingSession extends Recipes implements AutoCloseable {
   /// Completes when the session is closed, and its revocation has ended.
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
+  /// Whether the application has closed this session, and not only its client.
+  private volatile boolean mustRevoke;
+
   /// Guards the fields below. Nothing that completes a stage runs under it.
   private final Object state = new Object();
 
@@ -220,6 +223,7 @@ public final class RenewingSession extends Recipes implements AutoCloseable {
   }
 
   private CompletableFuture<Void> endWithinTimeout() {
+    mustRevoke = true;
     var unlocked = holds.close();
     var idle = end(unlocked);
     var revoked = idle.thenCompose(stopped -> inner().awaitRelease(revoke()));
@@ -264,19 +268,28 @@ public final class RenewingSession extends Recipes implements AutoCloseable {
     }
   }
 
-  /// Runs before the client is closed.
+  /// Runs before the client is closed. That alone never revokes the lease: the owner of a
+  /// [HeldLock] needs the time until it expires to stop.
   ///
   /// @return completes when this session needs the client no more
   private CompletableFuture<Void> clientCloses() {
-    boolean mustRevoke = isClosed() || latches.hasLeader();
+    boolean hasKeysToDelete = isClosed() || latches.hasLeader();
     var unlocked = holds.close();
     var stopped = latches.close();
     var session = latest();
-    if (session == null || (!mustRevoke && unlocked.isDone() && stopped.isDone())) {
+    if (session == null || (!hasKeysToDelete && unlocked.isDone() && stopped.isDone())) {
       return CompletableFuture.completedFuture(null);
     }
     session.outliveClient();
-    return end(unlocked).thenCompose(idle -> inner().awaitRelease(revoke()));
+    return end(unlocked)
+        .thenCompose(idle -> inner().awaitRelease(mustRevoke ? revoke() : deletions(session)));
+  }
+
+  /// Completes when the latches, and the calls that have waited, have left their queues.
+  private CompletableFuture<Void> deletions(Session session) {
+    var leaving = session.queues().all().filter(LockWaiter::isLeaving).map(LockWaiter::gone);
+    return CompletableFuture.allOf(
+        latches.left(), CompletableFuture.allOf(leaving.toArray(CompletableFuture<?>[]::new)));
   }
 
   /// @return completes when the lease may be revoked

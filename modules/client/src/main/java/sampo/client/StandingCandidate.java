@@ -110,6 +110,11 @@ final class StandingCandidate implements LeaderLatch, Latches.Latch {
     return stopped;
   }
 
+  @Override
+  public CompletableFuture<Void> left() {
+    return left;
+  }
+
   private void leave(Mode next) {
     lock.lock();
     try {

@@ -26,6 +26,9 @@ public final class Latches {
     /// @return completes when the listener has stopped
     CompletableFuture<Void> stop();
 
+    /// Completes when a latch that is paused or closed has left the election.
+    CompletableFuture<Void> left();
+
     /// Whether the current thread runs the listener.
     boolean isInListener();
 
@@ -84,6 +87,12 @@ public final class Latches {
   /// Whether there are such listeners, and a wait for any of them is in vain.
   public synchronized boolean areLeadersStuck() {
     return hasLeader() && open.stream().filter(Latch::hasGained).allMatch(Latch::isListenerStuck);
+  }
+
+  /// Completes when all, which must be paused or closed, have left their elections.
+  public synchronized CompletableFuture<Void> left() {
+    return CompletableFuture.allOf(
+        open.stream().map(Latch::left).toArray(CompletableFuture<?>[]::new));
   }
 
   /// Closes all without blocking.
