@@ -27,7 +27,7 @@ record Damage(Act act, String name, List<Path> files, @Nullable Path directory) 
   static final Pattern CAUSE =
       Pattern.compile(
           "is damaged|is missing|is lost|are lost|is not the last one|has no file"
-              + "|was moved, replaced or deleted");
+              + "|was moved, replaced or deleted|another program has changed the file");
 
   enum Act {
     REMOVE,

@@ -115,7 +115,10 @@ final class GuardedVersions extends VersionSet {
       Path file = directory.resolve(Filename.tableFileName(table.getNumber()));
       boolean isMoved = edit.getDeletedFiles().containsValue(table.getNumber());
       if (!isMoved && !LevelDbCheck.hasIntactBlocks(file)) {
-        throw new IOException(file + " was written only in part; the disk may have been full");
+        throw new IOException(
+            file
+                + " is incomplete: the disk may have been full, or another program has changed the"
+                + " file");
       }
     }
     Directories.sync(directory);

@@ -102,7 +102,7 @@ final class ManifestGuard implements AutoCloseable {
     }
   }
 
-  private synchronized boolean mayDelete(String file) {
+  synchronized boolean mayDelete(String file) {
     if (manifest == null || failure != null) {
       return false;
     }
@@ -112,16 +112,18 @@ final class ManifestGuard implements AutoCloseable {
       long end = records.read(checkedBytes, content::apply);
       if (!records.endsAt(end)) {
         throw new IOException(
-            "the manifest of "
-                + directory
-                + " was written only in part; the disk may have been full");
+            ("the manifest of %s ends within a record: the disk may have been full, or another"
+                    + " program has changed the file")
+                .formatted(directory));
       }
       var name = Filename.parseFileName(new File(file));
       if (content.hasRepetition()
           || (name != null
               && name.getFileType() == Filename.FileType.TABLE
               && content.tables().containsKey(name.getFileNumber()))) {
-        throw new IOException("LevelDB has failed to sync the manifest of " + directory);
+        throw new IOException(
+            "LevelDB has failed to sync the manifest of %s, or another program has changed the file"
+                .formatted(directory));
       }
       if (end > checkedBytes) {
         manifest.force(false);
