@@ -27,6 +27,10 @@ public final class EventLoopExecutor implements Executor {
   /// A turn has two runs, and leaves the rest of its time to gRPC, which writes the responses.
   private static final long RUN_NANOS = EventLoops.TURN_NANOS / 6;
 
+  /// A run has at least so many tasks. Right after a startup, or on busy CPUs, one task can take
+  /// all its time. Each response would then need a flush, and a round of all connections.
+  private static final int MIN_TASKS = 8;
+
   private final EventLoop loop;
   private final Time time;
   private final MpscUnboundedArrayQueue<Runnable> queue = new MpscUnboundedArrayQueue<>(CHUNK);
@@ -71,13 +75,16 @@ public final class EventLoopExecutor implements Executor {
     wake.beforeTake();
     // Tasks added from now on wait for the next run, so that the loop can serve its sockets.
     long turnEnds = time.nanoTime() + RUN_NANOS;
-    for (int left = queue.size(); left > 0; left--) {
+    int queued = queue.size();
+    for (int done = 0; done < queued; done++) {
+      if (done >= MIN_TASKS && time.nanoTime() - turnEnds >= 0) {
+        break;
+      }
       var task = queue.poll();
       if (task == null) {
         return;
       }
       runOne(task);
-      left = left > 1 && time.nanoTime() - turnEnds < 0 ? left : 0;
     }
     if (!queue.isEmpty()) {
       wake.added();

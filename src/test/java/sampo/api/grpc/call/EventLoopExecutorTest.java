@@ -37,4 +37,25 @@ final class EventLoopExecutorTest {
     assertThat(last.join()).isEqualTo(200);
     loops.close(Duration.ofSeconds(1));
   }
+
+  @Test
+  void slowResponsesOfOneConnectionStillShareATurn() {
+    var loops = EventLoops.start("test", 1, NioIoHandler.newFactory());
+    var loop = loops.group().next();
+    var queued = new CompletableFuture<Boolean>();
+    loop.execute(queued::join);
+    var slow = new EventLoopExecutor(loop, time);
+    var sent = new AtomicInteger();
+    for (int i = 0; i < 100; i++) {
+      slow.execute(() -> {
+        time.advance(Duration.ofNanos(EventLoops.TURN_NANOS));
+        sent.incrementAndGet();
+      });
+    }
+    var before = new CompletableFuture<Integer>();
+    new EventLoopExecutor(loop, time).execute(() -> before.complete(sent.get()));
+    queued.complete(true);
+    assertThat(before.join()).isBetween(5, 10);
+    loops.close(Duration.ofSeconds(1));
+  }
 }
