@@ -21,6 +21,8 @@ type pairing struct {
 	loads            []pairedLoad
 	warmUp, duration time.Duration
 	rounds           int
+	// starts is 0 if the cold start is not among the loads.
+	starts, puts int
 }
 
 func parsePairing(arguments []string) (p pairing) {
@@ -38,15 +40,20 @@ func parsePairing(arguments []string) (p pairing) {
 	flags.DurationVar(&p.warmUp, "warm", 5*time.Minute, "of all loads together; with 0, the rounds show the warm-up")
 	flags.DurationVar(&p.duration, "duration", 20*time.Second, "of each load in a round, such as 20s or 2m")
 	flags.IntVar(&p.rounds, "rounds", 5, "the table has the sums of all rounds, and the range of their ratios")
+	flags.IntVar(&p.starts, "starts", 5, "of each build, for the "+coldStartLabel)
+	flags.IntVar(&p.puts, "puts", 100_000, "in each of the three parts of the "+coldStartLabel)
 	flags.BoolVar(&p.threads, "threads", false, "also print the CPU time by thread")
 	parse(flags, arguments)
 	p.loads = slices.DeleteFunc(pairedLoads(), func(load pairedLoad) bool { return !strings.Contains(load.label, *only) })
-	if len(p.loads) == 0 {
-		fail("no load has %q in its name. The loads are:\n  %s", *only,
-			strings.Join(mapped(pairedLoads(), func(load pairedLoad) string { return load.label }), "\n  "))
+	if p.rounds < 1 || p.duration <= 0 || p.starts < 1 || p.puts < 1 {
+		fail("--rounds, --duration, --starts and --puts must be positive")
 	}
-	if p.rounds < 1 || p.duration <= 0 {
-		fail("--rounds and --duration must be positive")
+	if !strings.Contains(coldStartLabel, *only) {
+		p.starts = 0
+	}
+	if len(p.loads) == 0 && p.starts == 0 {
+		fail("no load has %q in its name. The loads are:\n  %s\n  %s", *only, coldStartLabel,
+			strings.Join(mapped(pairedLoads(), func(load pairedLoad) string { return load.label }), "\n  "))
 	}
 	return p
 }
@@ -61,20 +68,32 @@ func checkPrograms(variant string) error {
 	return nil
 }
 
-// against compares the cost of requests on several builds or settings.
+// against compares several builds or settings, and exits with its verdict.
+func against(arguments []string) {
+	p := parsePairing(arguments)
+	var figures []comparedFigure
+	if p.starts > 0 {
+		figures = p.compareColdStarts()
+	}
+	if len(p.loads) > 0 {
+		figures = append(figures, p.compareRequests()...)
+	}
+	exitWithVerdict(figures)
+}
+
+// compareRequests measures the cost of requests.
 //
 // The speed of a shared machine changes by more than the difference that matters. So all clusters run all the time, and
 // get a load in short turns, in a random order. Work that a turn leaves, such as a collection, still counts. The other
 // build runs twice: what its two clusters differ by is no result.
-func against(arguments []string) {
-	p := parsePairing(arguments)
+func (p pairing) compareRequests() []comparedFigure {
 	all := contestants(p.other, p.equal, p.sampo, p.variants)
 	// The cluster that starts first is mostly a little dearer, which must not always favour this build.
 	for _, i := range rand.Perm(len(all)) {
 		directory := p.directory(system{name: "cluster"})
 		defer os.RemoveAll(directory)
-		all[i].start(directory)
-		defer killAll(all[i].cluster)
+		stop := all[i].start(directory)
+		defer stop()
 	}
 	for end := time.Now().Add(p.warmUp); time.Now().Before(end); {
 		say("warming up for another %.0f s", time.Until(end).Seconds())
@@ -94,6 +113,29 @@ func against(arguments []string) {
 	if p.threads {
 		printThreads(all, p.loads, results)
 	}
+	return p.figuresOfRequests(all, results)
+}
+
+// figuresOfRequests has the CPU time and the latency of each load, for each cluster that is not of the other build.
+func (p pairing) figuresOfRequests(all []*contestant, results [][][]cost) (figures []comparedFigure) {
+	firstOwn := len(all) - max(1, len(p.variants))
+	for l, load := range p.loads {
+		for i := firstOwn; i < len(all); i++ {
+			add := func(name string, limit float64, figure func(cost) float64) {
+				of := func(contestant int) []float64 {
+					return mapped(results[l], func(round []cost) float64 { return figure(round[contestant]) })
+				}
+				compared := comparedFigure{name: load.label + ": " + name, cluster: all[i].name(), limit: limit, own: of(i), other: of(0)}
+				if p.equal {
+					compared.again = of(1)
+				}
+				figures = append(figures, compared)
+			}
+			add("CPU time", cpuLimit, cost.micros)
+			add("mean latency", timeLimit, func(c cost) float64 { return mean(c.latencies) })
+		}
+	}
+	return figures
 }
 
 // contestants returns the clusters that are not started yet. The first one is the base of the ratios.
@@ -152,7 +194,7 @@ func sayRound(round int, load pairedLoad, all []*contestant, costs []cost) {
 	for i, c := range costs {
 		say("  CPU time %6.0f µs (%.3f) + %5.0f compiling, mean latency %6.2f ms (%.2f), %3.0f MB: %s", c.micros(),
 			c.micros()/costs[0].micros(), c.microsOf(isCompiler), mean(c.latencies), mean(c.latencies)/mean(costs[0].latencies),
-			c.memoryMB, all[i].system.name)
+			c.memoryMB, all[i].name())
 	}
 }
 
@@ -174,7 +216,7 @@ func printComparison(all []*contestant, loads []pairedLoad, results [][][]cost) 
 		for i, c := range all {
 			sum := sumOfRounds(results[l], i)
 			ratios := mapped(results[l], func(round []cost) float64 { return round[i].micros() / round[0].micros() })
-			rows = append(rows, []string{load.label, c.system.name, rounded(sum.micros()), decimals(sum.micros()/base.micros(), 3),
+			rows = append(rows, []string{load.label, c.name(), rounded(sum.micros()), decimals(sum.micros()/base.micros(), 3),
 				fmt.Sprintf("%.3f to %.3f", slices.Min(ratios), slices.Max(ratios)),
 				decimals(sum.steadyMicros()/base.steadyMicros(), 3), rounded(sum.microsOf(isCompiler)),
 				decimals(mean(sum.latencies)/mean(base.latencies), 2), decimals(sum.requests/base.requests, 2), meanAndP99(sum.events),

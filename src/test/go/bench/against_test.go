@@ -50,6 +50,7 @@ func TestAMistakeIsRejectedBeforeACommitIsBuilt(t *testing.T) {
 	for line, message := range map[string]string{
 		"HEAD --load nothing": "lone requests of Kubernetes",
 		"HEAD --rounds 0":     "must be positive",
+		"HEAD --starts 0":     "must be positive",
 		"HEAD --unknown":      "not defined",
 		"HEAD --with 200":     "is no program",
 		"against_test.go":     "needs a commit",
@@ -61,13 +62,14 @@ func TestAMistakeIsRejectedBeforeACommitIsBuilt(t *testing.T) {
 	}
 }
 
-func TestAShortComparisonOfSettingsHasARatio(t *testing.T) {
+func TestAShortComparisonOfSettingsHasARatioButDecidesNothing(t *testing.T) {
 	if testing.Short() {
 		t.Skip("only in the full run")
 	}
 	text, code := runScript(t, "bench --against "+members.Program(t, "bin/etcd")+
 		" --equal=false --with -Xss2m --load lone --warm 0 --rounds 1 --duration 2s")
-	require.Zero(t, code, text)
+	require.Equal(t, undecided.exitCode(), code, text)
+	require.Regexp(t, `lone requests of Kubernetes: CPU time \| this -Xss2m.*\| unknown \| 1.05 \| \*\*undecided`, text)
 	ratio, err := strconv.ParseFloat(captured(`\| this -Xss2m[^|]*\| [\d,]+ \| ([\d.]+) \|`, text), 64)
 	require.NoError(t, err, text)
 	require.Positive(t, ratio, text)
@@ -75,4 +77,28 @@ func TestAShortComparisonOfSettingsHasARatio(t *testing.T) {
 	delay, err := strconv.ParseFloat(captured(`\| this -Xss2m.*\| ([\d.]+) \([\d.]+\) \|`, text), 64)
 	require.NoError(t, err, text)
 	require.Less(t, delay, 1000*checked(strconv.ParseFloat(captured(`serving after ([\d.]+) s`, text), 64)), text)
+}
+
+func TestAShortColdStartHasItsRatesButDecidesNothing(t *testing.T) {
+	if testing.Short() {
+		t.Skip("only in the full run")
+	}
+	text, code := runScript(t, "bench --against "+members.Program(t, "bin/etcd")+" --load cold --starts 1 --puts 1000")
+	require.Equal(t, undecided.exitCode(), code, text)
+	require.Regexp(t, `\| this[^|]*\| [\d.]+ \| [\d.]+( \| [1-9][\d,]*){3} \|`, text)
+	require.Contains(t, text, "saturated cold start: time for the first 3,000 puts | this")
+	require.NotContains(t, text, "lone requests")
+}
+
+func TestTheVerdictComparesEachVariantWithBothClustersOfTheOtherBuild(t *testing.T) {
+	p := pairing{equal: true, variants: []string{"-Da", "-Db"}, loads: []pairedLoad{{label: "put"}}}
+	round := mapped([]float64{1, 2, 3, 4}, func(n float64) cost {
+		return cost{usage: usage{1, map[string]float64{"raft": 1000 * n}}, latencies: []float64{10 * n}}
+	})
+	require.Equal(t, []comparedFigure{
+		{"put: CPU time", "this -Da", cpuLimit, []float64{3}, []float64{1}, []float64{2}},
+		{"put: mean latency", "this -Da", timeLimit, []float64{30}, []float64{10}, []float64{20}},
+		{"put: CPU time", "this -Db", cpuLimit, []float64{4}, []float64{1}, []float64{2}},
+		{"put: mean latency", "this -Db", timeLimit, []float64{40}, []float64{10}, []float64{20}},
+	}, p.figuresOfRequests(contestants("old", p.equal, "new", p.variants), [][][]cost{{round}}))
 }

@@ -21,6 +21,8 @@ type contestant struct {
 	system   system
 	settings []string
 	cluster  []*member
+	// lacksCache is known once the cluster has started.
+	lacksCache bool
 	// clients are at each member in turn. The first is at the leader, so that few are divided alike in all clusters.
 	clients []*clientv3.Client
 	// random has the same seed in all clusters, so that they get the same lone requests.
@@ -88,27 +90,43 @@ func pairedLoads() []pairedLoad {
 	return append(loads, busyLoad("put of 20 kB", 32, "Put", large))
 }
 
-func (c *contestant) start(directory string) {
+func (c *contestant) name() string {
+	if c.lacksCache {
+		return c.system.name + " **without an AOT cache**"
+	}
+	return c.system.name
+}
+
+// startMembers returns the seconds until they serve.
+func (c *contestant) startMembers(directory string) float64 {
 	begun := time.Now()
 	c.cluster = newAuthority(directory, rsaKey).startSecureCluster(c.system, 3, append(c.settings, "--quota-backend-bytes=8589934592")...)
-	if lacksAOTCache(string(checked(os.ReadFile(c.cluster[0].proc("maps"))))) {
-		c.system.name += " **without an AOT cache**"
-	}
-	say("serving after %.1f s and %.1f s of a member's CPU time: %s", time.Since(begun).Seconds(),
-		mean(mapped(c.cluster, (*member).cpuSeconds)), c.system.name)
+	seconds := time.Since(begun).Seconds()
+	c.lacksCache = lacksAOTCache(string(checked(os.ReadFile(c.cluster[0].proc("maps")))))
+	say("serving after %.1f s and %.1f s of a member's CPU time: %s", seconds, mean(mapped(c.cluster, (*member).cpuSeconds)), c.name())
+	return seconds
+}
+
+// start starts the members and their watchers. The function that it returns ends both.
+func (c *contestant) start(directory string) (stop func()) {
+	c.startMembers(directory)
+	life, endWatches := context.WithCancel(context.Background())
 	c.random, c.revisions = rand.New(rand.NewSource(1)), map[string]int64{}
 	c.connect(len(c.cluster))
 	for i, client := range c.clients {
 		go func() {
 			prefix := fmt.Sprintf("/registry/r%d/", i)
-			for response := range client.Watch(context.Background(), prefix, clientv3.WithPrefix(), clientv3.WithPrevKV()) {
-				check(response.Err())
+			for response := range client.Watch(life, prefix, clientv3.WithPrefix(), clientv3.WithPrevKV()) {
+				if life.Err() == nil {
+					check(response.Err())
+				}
 				for _, event := range response.Events {
 					c.events.note(event.Kv.Value, time.Now())
 				}
 			}
 		}()
 	}
+	return func() { endWatches(); killAll(c.cluster) }
 }
 
 // lacksAOTCache takes the memory maps of a member. A JVM without the cache is dearer for many minutes, whatever its code.

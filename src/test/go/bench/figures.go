@@ -50,11 +50,6 @@ func ratioOf(figures []float64) string {
 	return decimals(figures[0]/figures[1], 2)
 }
 
-// percentMore returns by how many percent a figure exceeds a base, to one decimal.
-func percentMore(figure, base float64) float64 {
-	return checked(strconv.ParseFloat(decimals((figure-base)*100/base, 1), 64))
-}
-
 func sumOf(figures []float64) (sum float64) {
 	for _, each := range figures {
 		sum += each

@@ -18,7 +18,6 @@ type report struct {
 	PerSecond float64        `json:"ops_per_s"`
 	P50       float64        `json:"p50_ms"`
 	P99       float64        `json:"p99_ms"`
-	Pause     float64        `json:"pause_ms"` // the longest time without a response
 	Errors    int            `json:"errors"`
 	ByText    map[string]int `json:"errors_by_text"`
 	line      string         // all figures, as a JSON object
@@ -78,12 +77,6 @@ func (g *generator) wait() report {
 		say("%s: %d errors: %v", load, r.Errors, r.ByText)
 	}
 	return r
-}
-
-// stop ends a load early, and returns its report.
-func (g *generator) stop() report {
-	_ = g.process.Process.Signal(syscall.SIGTERM)
-	return g.wait()
 }
 
 // load runs Sampo's load generator on all members.

@@ -62,7 +62,7 @@ func (w *workspace) supervise(arguments []string) int {
 // removeData retries, because a member that has just been killed may still create a file.
 func (w *workspace) removeData() {
 	for attempt := 1; ; attempt++ {
-		err := errors.Join(os.RemoveAll(w.Data), os.RemoveAll(w.memoryDisk()))
+		err := os.RemoveAll(w.Data)
 		if err == nil {
 			return
 		} else if attempt == 10 {

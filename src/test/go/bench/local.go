@@ -21,7 +21,6 @@ type localCluster struct {
 	directory     string
 	members       []*member
 	flags         []string // of each member
-	javaOptions   string   // after those of SAMPO_JAVA_OPTS
 	nextPort      int
 	healthyWithin time.Duration
 	created       int // the number of the last member
@@ -72,14 +71,14 @@ func (c *localCluster) grow() *member {
 	return m
 }
 
-// start starts a member, also again, below a command such as nice.
-func (c *localCluster) start(m *member, state string, wrapper ...string) {
+// start starts a member, also again.
+func (c *localCluster) start(m *member) {
 	if c.isSampo() {
 		// Linux may share CPU time among sessions, so the session is a part of the method.
-		m.command, m.wrapper = []string{"server"}, append(wrapper, "setsid", "env",
-			fmt.Sprint("SAMPO_LOCAL_MEMBERS=", len(c.members)), "SAMPO_JAVA_OPTS="+os.Getenv("SAMPO_JAVA_OPTS")+" "+c.javaOptions)
+		m.command, m.wrapper = []string{"server"}, []string{"setsid", "env",
+			fmt.Sprint("SAMPO_LOCAL_MEMBERS=", len(c.members))}
 	}
-	m.start(state, c.members...)
+	m.start("new", c.members...)
 }
 
 func (c *localCluster) awaitHealthy(m *member) {
@@ -92,7 +91,7 @@ func (c *localCluster) awaitHealthy(m *member) {
 func (c *localCluster) startAll(members ...*member) float64 {
 	begun := time.Now()
 	for _, m := range members {
-		c.start(m, "new")
+		c.start(m)
 	}
 	for _, m := range members {
 		c.awaitHealthy(m)
@@ -112,25 +111,6 @@ func (c *localCluster) up(size int) float64 {
 		c.sampo(c.members[size-1:], "get", "--command-timeout=30s", "sampo/hello")
 	}
 	return millis
-}
-
-func (c *localCluster) add() {
-	others := c.members
-	m := c.grow()
-	c.sampo(others, "member", "add", "--no-wait", m.name, m.peerURL)
-	c.start(m, "existing")
-	c.awaitHealthy(m)
-}
-
-func (c *localCluster) remove(m *member) {
-	c.members = c.without(m)
-	c.sampo(c.members, "member", "remove", m.name)
-	m.stop()
-	check(os.RemoveAll(m.dataDir))
-}
-
-func (c *localCluster) without(m *member) []*member {
-	return filtered(c.members, func(other *member) bool { return other != m })
 }
 
 // leadFirst makes the first member the leader, so that a client with one connection is connected to the leader.

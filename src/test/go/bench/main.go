@@ -1,4 +1,4 @@
-// Command bench has all benchmarks: it compares Sampo with etcd, with another commit of its own, and with fixed limits.
+// Command bench has all benchmarks: it compares Sampo with etcd, and with another commit of its own.
 // ops/bench builds and runs it, and modes.go lists the benchmarks.
 //
 // It is written in Go so that a load can come from etcd's own client, which has no JIT compiler that competes with the

@@ -126,17 +126,6 @@ func (m *member) kill() {
 	}
 }
 
-// stop lets the member hand over its leadership and end, and kills it if that takes too long.
-func (m *member) stop() {
-	_ = m.process.Signal(syscall.SIGTERM)
-	select {
-	case <-m.exited:
-	case <-time.After(15 * time.Second):
-		say("%s did not stop within 15 s: killed", m.name)
-		m.kill()
-	}
-}
-
 // running returns an error with the end of the log if the process has exited.
 func (m *member) running() error {
 	select {

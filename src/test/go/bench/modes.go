@@ -21,9 +21,9 @@ const usageText = `Compares Sampo with etcd under the same loads, in turn, and p
   ops/bench --impaired [--help]     client libraries under faults of members and networks; needs iproute2 and strace
   ops/bench --java-clients [--help] SampoClient beside jetcd: the first response, puts and a lock
   ops/bench --full [--help]         controllers of Kubernetes that fill the quota
-  ops/bench --against COMMIT|PROGRAM [--help]   the cost of requests beside that of other builds or settings
+  ops/bench --against COMMIT|PROGRAM [--help]   a cold start and the cost of requests beside other builds or settings;
+                                    exits with 1 if a figure is worse, and with 3 if noise could hide that
   ops/bench --age [--help]          whether anything grows in a long life of a cluster; needs root
-  ops/bench --soak|--install|--deletion|--start|--members|--insight [SIZE|--help]   Sampo alone, with limits
 
   --rounds N       how often each load runs on each system; the table has medians (default 3)
   --seconds S      about how long a load runs (default 4)
@@ -33,9 +33,7 @@ const usageText = `Compares Sampo with etcd under the same loads, in turn, and p
   --quick          --rounds 1 --seconds 2 --warm 0 --keys 100000, for testing this program
 
 docs/internals/benchmarks.md has the methods.
-` + variablesText
 
-const variablesText = `
 SAMPO_BENCH_DATA   directory for the data (default data/bench)
 SAMPO_JAVA_OPTS    more options for the members
 `
@@ -50,8 +48,8 @@ type mode struct {
 
 // help prints the usage. It builds nothing.
 func (m mode) help() {
-	if text, found := map[string]string{"loads": usageText, "limits": limitsText}[m.name]; found {
-		fmt.Print(text)
+	if m.name == "loads" {
+		fmt.Print(usageText)
 	} else {
 		m.run([]string{"--help"})
 	}
@@ -63,9 +61,8 @@ const (
 )
 
 var (
-	loadsMode  = mode{"loads", compareLoads, prepareLoads}
-	limitsMode = mode{"limits", measureLimits, prepareLimits}
-	modes      = []mode{loadsMode, limitsMode,
+	loadsMode = mode{"loads", compareLoads, prepareLoads}
+	modes     = []mode{loadsMode,
 		{"large", large, besideEtcd(pairsWithCPU)},
 		{"neighbours", neighbours, besideEtcd(pairsWithCPU)},
 		{"sites", sites, besideEtcd("")},
@@ -87,9 +84,6 @@ func chooseMode(arguments []string) (mode, []string) {
 		name, isFlag := strings.CutPrefix(argument, "--")
 		if _, err := parseLoads(arguments[:i]); !isFlag || err != nil {
 			continue
-		}
-		if _, found := limitedBenchmarks[name]; found {
-			return limitsMode, arguments[i:]
 		}
 		if at := slices.IndexFunc(modes, func(m mode) bool { return m.name == name }); at >= 0 {
 			return modes[at], arguments[i+1:]

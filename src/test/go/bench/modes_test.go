@@ -20,8 +20,6 @@ func TestTheFirstFlagThatNamesAModeChoosesIt(t *testing.T) {
 		"--unknown --large":        "loads: --unknown --large",
 		"--quick --large --keys 5": "large: --keys 5",
 		"--kubernetes --members 1": "kubernetes: --members 1",
-		"--members 10":             "limits: --members 10",
-		"--limits soak 10":         "limits: soak 10",
 	} {
 		chosen, rest := chooseMode(strings.Fields(line))
 		require.Equal(t, expected, chosen.name+": "+strings.Join(rest, " "))
@@ -45,14 +43,6 @@ func TestOnlyChoosesLoadsByNameAndFillsOnlyForKeys(t *testing.T) {
 	require.False(t, o.fills())
 }
 
-func TestOnlyGigabytesMayBeAFraction(t *testing.T) {
-	require.Equal(t, &limitedRun{name: "soak", size: 50_000_000}, checked(parseLimits([]string{"--soak"})))
-	require.Equal(t, &limitedRun{name: "install", size: 0.5}, checked(parseLimits([]string{"install", "0.5"})))
-	for _, wrong := range []string{"", "--large", "--soak 0.5", "--soak 0", "--soak 1e3", "--install -1", "--start 1 2"} {
-		require.Error(t, errorOf(parseLimits(strings.Fields(wrong))), wrong)
-	}
-}
-
 // runScript returns the output and the exit code of a script in ops, which must leave no data.
 func runScript(t *testing.T, line string) (string, int) {
 	words, data := strings.Fields(line), t.TempDir()
@@ -69,11 +59,9 @@ func TestHelpExitsWith0AndAMistakeWith1(t *testing.T) {
 		code       int
 	}{
 		{"bench --help", "--warm MINUTES", 0},
-		{"bench-log --help", "--soak [PUTS]", 0},
 		{"bench --against --help", "-threads", 0},
 		{"bench --unknown", "--warm MINUTES", 1},
 		{"bench --only nothing", `no load has "nothing"`, 1},
-		{"bench-log --quick", "--soak [PUTS]", 1},
 		{"bench --against", "needs a commit", 1},
 	} {
 		text, code := runScript(t, each.line)

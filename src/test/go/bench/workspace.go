@@ -28,9 +28,6 @@ func takeOver(argument string) (w *workspace) {
 
 func (w *workspace) file(name string) string { return filepath.Join(w.Root, name) }
 
-// memoryDisk is a directory in memory that a benchmark may create.
-func (w *workspace) memoryDisk() string { return "/dev/shm/sampo-bench-" + filepath.Base(w.Data) }
-
 // printed runs a program that must succeed, and returns its standard output.
 func printed(words ...string) string {
 	process := exec.Command(words[0], words[1:]...)
