@@ -11,6 +11,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /// A run of `ops/release`. Its exit code is 0 for a release, 1 for a failure, and 2 for a wrong
 /// command line. The steps:
@@ -18,7 +19,8 @@ import java.util.function.Consumer;
 /// 1. Check the [Preconditions].
 /// 2. Commit the version, and then the next snapshot version, on no branch.
 /// 3. Build the commit of the release in two new working trees.
-/// 4. Run the tests in the second one. They take longest, so they follow the builds.
+/// 4. Run the benchmarks in the first one, and then the tests in the second one. They take longest,
+///    so they follow the builds.
 /// 5. Write the checksums.
 /// 6. Tag the release, and move the user's branch to the next snapshot version.
 ///
@@ -79,7 +81,10 @@ record Release(Checkout checkout, Request request, Consumer<String> progress) {
       } else {
         build(build, work);
       }
-      test(work);
+      if (!request.skipsTests()) {
+        benchmark(work);
+        test(work);
+      }
       finish(work, releases.resolve(version().toString()));
     }
   }
@@ -124,6 +129,9 @@ record Release(Checkout checkout, Request request, Consumer<String> progress) {
     String next = Files.readString(work.built());
     Files.delete(work.built());
     String note = request.maySkip().map(names -> "\n\nAllowed to be skipped: " + names).orElse("");
+    if (request.skipsBenchmarks()) {
+      note += "\n\nNo benchmark was required: ops/release --skip-benchmarks";
+    }
     if (request.skipsTests()) {
       Files.writeString(work.files().resolve("UNTESTED"), UNTESTED + "\n");
       note = "\n\n" + UNTESTED;
@@ -158,10 +166,36 @@ record Release(Checkout checkout, Request request, Consumer<String> progress) {
     return next;
   }
 
-  private void test(Work work) throws IOException {
-    if (request.skipsTests()) {
+  /// No test measures speed, because other tests run beside it.
+  private void benchmark(Work work) throws IOException {
+    if (request.skipsBenchmarks()) {
       return;
     }
+    benchmark(work, "--check-perf");
+    var last = new Sources(checkout).lastRelease();
+    if (last.isPresent()) {
+      benchmark(work, "--against", new Sources(checkout).commitOf(last.get()));
+    }
+  }
+
+  private void benchmark(Work work, String... arguments) throws IOException {
+    Path passed = work.directory().resolve("passed" + arguments[0]);
+    if (Files.exists(passed)) {
+      return;
+    }
+    var words = Stream.concat(Stream.of("ops/bench"), Stream.of(arguments)).toArray(String[]::new);
+    progress.accept("running " + String.join(" ", words) + "; leave the machine idle");
+    if (!work.first().passes(words)) {
+      throw new Failure(
+          "%1$s has not passed in %2$s. Commit a fix to your branch, and run ops/release %3$s"
+              + " again. If the machine was busy, run ops/release %3$s --continue; to accept the"
+              + " figures, add --skip-benchmarks",
+          String.join(" ", words), work.first().root(), version());
+    }
+    Files.createFile(passed);
+  }
+
+  private void test(Work work) throws IOException {
     var tree = work.second();
     if (!tree.git("rev-parse", "HEAD").equals(work.first().git("rev-parse", "HEAD"))) {
       throw new Failure("%s is not at the commit that was built: omit --continue", tree.root());

@@ -8,7 +8,12 @@ import java.util.Optional;
 /// The command line of `ops/release`.
 ///
 /// @param maySkip the value for the option of that name of `ops/test`
-record Request(Version version, boolean skipsTests, boolean continues, Optional<String> maySkip) {
+record Request(
+    Version version,
+    boolean skipsTests,
+    boolean skipsBenchmarks,
+    boolean continues,
+    Optional<String> maySkip) {
 
   static final String USAGE =
       """
@@ -17,9 +22,10 @@ record Request(Version version, boolean skipsTests, boolean continues, Optional<
         ops/release VERSION    such as 1.2.0; takes hours
 
         --continue        after a failure or an interruption with the same commit: keeps the
-                          builds, and the stages of the tests that have passed
+                          builds, and the benchmarks and stages of the tests that have passed
         --may-skip A,B    tests that this machine may skip; the tag names them
-        --skip-tests      without ops/test --release; the tag and a file say so
+        --skip-benchmarks without ops/bench; the tag says so
+        --skip-tests      without ops/bench and ops/test --release; the tag and a file say so
 
       It adds two commits to the branch: the release, with the tag vVERSION, and the next snapshot
       version. A failure leaves the branch as it was. See docs/internals/releasing.md.
@@ -32,12 +38,15 @@ record Request(Version version, boolean skipsTests, boolean continues, Optional<
     var rest = new ArrayDeque<>(List.of(arguments));
     var others = new ArrayList<String>();
     boolean skipsTests = false;
+    boolean skipsBenchmarks = false;
     boolean continues = false;
     Optional<String> maySkip = Optional.empty();
     while (!rest.isEmpty()) {
       String word = rest.remove();
       if (word.equals("--skip-tests")) {
         skipsTests = true;
+      } else if (word.equals("--skip-benchmarks")) {
+        skipsBenchmarks = true;
       } else if (word.equals("--continue")) {
         continues = true;
       } else if (word.startsWith("--may-skip=")) {
@@ -51,6 +60,7 @@ record Request(Version version, boolean skipsTests, boolean continues, Optional<
     return others.size() != 1 || others.getFirst().startsWith("-")
         ? Optional.empty()
         : Optional.of(
-            new Request(Version.parse(others.getFirst()), skipsTests, continues, maySkip));
+            new Request(
+                Version.parse(others.getFirst()), skipsTests, skipsBenchmarks, continues, maySkip));
   }
 }

@@ -18,6 +18,7 @@ import java.util.regex.Pattern;
 record Sources(Checkout checkout) {
 
   private static final String CHANGELOG = "CHANGELOG.md";
+  private static final String RELEASES = "docs/reference/compatibility.md";
   private static final String UNRELEASED = "## Unreleased";
 
   /// The files of earlier releases. They keep their versions, as the changelog does.
@@ -42,6 +43,21 @@ record Sources(Checkout checkout) {
   Optional<Version> lastRelease() throws IOException {
     var headings = RELEASE.matcher(read(CHANGELOG)).results();
     return headings.map(found -> Version.parse(found.group(1))).max(Comparator.naturalOrder());
+  }
+
+  /// The commit of an earlier release: its tag, or the one that the manual names.
+  String commitOf(Version release) throws IOException {
+    if (!checkout.git("tag", "--list", release.tag()).isEmpty()) {
+      return release.tag();
+    }
+    String row = "(?m)^\\| %s \\| `(\\p{XDigit}+)`".formatted(Pattern.quote(release.toString()));
+    var found = Pattern.compile(row).matcher(read(RELEASES));
+    if (!found.find()) {
+      throw new Failure(
+          "release %s has no tag %s, and no row in %s: git fetch --tags",
+          release, release.tag(), RELEASES);
+    }
+    return found.group(1);
   }
 
   boolean hasUnreleasedChanges() throws IOException {

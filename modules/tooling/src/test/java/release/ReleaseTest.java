@@ -43,6 +43,8 @@ final class ReleaseTest {
     write("pom.xml", POM);
     write("versions.txt", OTHERS + "Use 0.0.10-SNAPSHOT.\n");
     write("CHANGELOG.md", "# Changelog\n\n## Unreleased\n\n- New.\n\n## 0.0.9\n\n- Old.\n");
+    write("docs/reference/compatibility.md", "| 0.0.8 | `abc8` |\n| 0.0.9 | `abc9` |\n");
+    writeScript("ops/bench", "true");
     setTests("[ \"$1\" = --release ] && grep -q '>0.0.10<' pom.xml");
   }
 
@@ -108,6 +110,36 @@ final class ReleaseTest {
   }
 
   @Test
+  void aRegressionStopsTheReleaseUntilItsBenchmarkPasses() throws IOException {
+    Path calls = directory.resolve("calls");
+    writeScript(
+        "ops/bench",
+        "echo \"$*\" >>'%s'; [ \"$1\" != --against ] || ! mkdir target".formatted(calls));
+    commit();
+    assertRejected("0.0.10", "ops/bench --against abc9 has not passed");
+    release("0.0.10 --continue", (_, _, _) -> fail("a second build"));
+    assertThat(calls).hasContent("--check-perf\n--against abc9\n--against abc9");
+    assertThat(checkout.git("cat-file", "tag", "v0.0.10")).doesNotContain("--skip");
+  }
+
+  @Test
+  void theTagOfTheLastReleaseComesBeforeTheManual() throws IOException {
+    checkout.git("tag", "v0.0.9");
+    assertThat(new Sources(checkout).commitOf(Version.parse("0.0.9"))).isEqualTo("v0.0.9");
+    assertThatThrownBy(() -> new Sources(checkout).commitOf(Version.parse("0.0.7")))
+        .hasMessageContaining("git fetch --tags");
+  }
+
+  @Test
+  void theTagSaysThatBenchmarksWereSkipped() throws IOException {
+    writeScript("ops/bench", "false");
+    commit();
+    assertRejected("0.0.10", "ops/bench --check-perf has not passed");
+    release("0.0.10 --continue --skip-benchmarks", COPY_POM);
+    assertThat(checkout.git("cat-file", "tag", "v0.0.10")).contains("--skip-benchmarks");
+  }
+
+  @Test
   void theTagNamesTheTestsThatMayBeSkipped() throws IOException {
     setTests("[ \"$3\" = --may-skip=a.ATest ]");
     release("--may-skip a.ATest 0.0.10", COPY_POM);
@@ -123,6 +155,7 @@ final class ReleaseTest {
 
   @Test
   void skippedTestsAreEvidentInTheOutputTheTagAndTheFiles() throws IOException {
+    writeScript("ops/bench", "false");
     setTests("false");
     release("0.0.10 --skip-tests", COPY_POM);
     assertThat(said).anyMatch(line -> line.contains("WITHOUT TESTS"));
@@ -224,9 +257,12 @@ final class ReleaseTest {
   }
 
   private void setTests(String command) throws IOException {
-    assertThat(write("ops/test", "#!/bin/sh\n" + command + "\n").toFile().setExecutable(true))
-        .isTrue();
+    writeScript("ops/test", command);
     commit();
+  }
+
+  private void writeScript(String name, String command) throws IOException {
+    assertThat(write(name, "#!/bin/sh\n" + command + "\n").toFile().setExecutable(true)).isTrue();
   }
 
   private void commit() throws IOException {
