@@ -174,20 +174,6 @@ read_cpu_limit() {
   done 2>/dev/null <"${1:-}/proc/self/cgroup" || true
 }
 
-# Whether a lower priority lets the JVM's compiler give way to requests, after read_cpu_limit. Starts no process. Below two
-# CPUs the compiler would use up the limit of all threads. A filter of system calls may end a process that changes a
-# priority, as systemd's SystemCallFilter=~@resources does. Other systems than Linux have no such file.
-#
-#   compiler_can_yield [DIRECTORY THAT HAS proc]
-compiler_can_yield() {
-  local name value
-  ((millicores == 0 || millicores >= 2000)) || return 1
-  while read -r name value; do
-    [[ $name$value != Seccomp:0 ]] || return 0
-  done 2>/dev/null <"${1:-}/proc/self/status" || true
-  return 1
-}
-
 # Sets heap to the largest heap of a member, unless SAMPO_HEAP does, and direct to its largest direct memory in MiB.
 #
 # The heap may take half of the memory, or of the member's share if SAMPO_LOCAL_MEMBERS run on this machine; the rest is

@@ -12,16 +12,18 @@ import org.slf4j.LoggerFactory;
 import sampo.storage.CFunction;
 import sampo.storage.Directories;
 
-/// Lets the threads of the JVM's optimizing compiler (C2) give way to requests, on Linux.
+/// Lets the threads of the JVM's optimizing compiler (C2) give way to requests, on Linux, if an
+/// operator asks for that.
 ///
 /// In a member's first minutes that compiler needs as much CPU time as the requests. With a lower
-/// priority it takes the time in which a CPU would be idle. It keeps a share of a busy CPU, because
-/// a collection may have to wait for its thread. On a machine with many CPUs the JVM may start more
-/// compiler threads later, which have the priority of the thread that starts them.
+/// priority it takes the time in which a CPU would be idle. That is not the default, because on
+/// busy CPUs the member then stays slow for longer, and only root can raise a priority again. On a
+/// machine with many CPUs the JVM may start more compiler threads later, which have the priority of
+/// the thread that starts them.
 final class CompilerPriority {
   private static final Logger LOGGER = LoggerFactory.getLogger(CompilerPriority.class);
 
-  /// The system property by which `ops/sampo` says how much the threads' nice value grows.
+  /// The system property that says how much the threads' nice value grows.
   private static final String NICE = "sampo.compiler-nice";
 
   private static final int PRIO_PROCESS = 0;

@@ -102,7 +102,7 @@ public final class Server implements Callable<Integer> {
     SampoNode member = startMember(configuration.settings());
     notice.ifPresent(ContainerNotice::started);
     Logging.writeInBackground();
-    HeapReturn.start();
+    HeapSizing.start();
     SystemdNotice systemd = SystemdNotice.of(System.getenv());
     var _ =
         member
