@@ -187,7 +187,7 @@ final class HeapSizing {
     }
   }
 
-  private static final class OfJvm implements Heap {
+  static final class OfJvm implements Heap {
     private static final String MIN = "MinHeapFreeRatio";
     private static final String MAX = "MaxHeapFreeRatio";
 

@@ -6,8 +6,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// When a member collects garbage to take or return memory. `src/test/sh/cluster` shows that the
-/// JVM then resizes its heap.
+/// When a member collects garbage to take or return memory. [HeapSizingJvmTest] and
+/// `src/test/sh/cluster` show that the JVM then resizes its heap.
 final class HeapSizingTest {
 
   private static final long MIB = 1 << 20;
