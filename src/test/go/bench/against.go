@@ -125,7 +125,8 @@ func (p pairing) figuresOfRequests(all []*contestant, results [][][]cost) (figur
 				of := func(contestant int) []float64 {
 					return mapped(results[l], func(round []cost) float64 { return figure(round[contestant]) })
 				}
-				compared := comparedFigure{name: load.label + ": " + name, cluster: all[i].name(), limit: limit, own: of(i), other: of(0)}
+				compared := comparedFigure{name: load.label + ": " + name, cluster: all[i].name(), limit: limit, own: of(i), other: of(0),
+					unequal: all[i].lacksCache != all[0].lacksCache}
 				if p.equal {
 					compared.again = of(1)
 				}

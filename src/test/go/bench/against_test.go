@@ -96,9 +96,9 @@ func TestTheVerdictComparesEachVariantWithBothClustersOfTheOtherBuild(t *testing
 		return cost{usage: usage{1, map[string]float64{"raft": 1000 * n}}, latencies: []float64{10 * n}}
 	})
 	require.Equal(t, []comparedFigure{
-		{"put: CPU time", "this -Da", cpuLimit, []float64{3}, []float64{1}, []float64{2}},
-		{"put: mean latency", "this -Da", timeLimit, []float64{30}, []float64{10}, []float64{20}},
-		{"put: CPU time", "this -Db", cpuLimit, []float64{4}, []float64{1}, []float64{2}},
-		{"put: mean latency", "this -Db", timeLimit, []float64{40}, []float64{10}, []float64{20}},
+		{"put: CPU time", "this -Da", cpuLimit, []float64{3}, []float64{1}, []float64{2}, false},
+		{"put: mean latency", "this -Da", timeLimit, []float64{30}, []float64{10}, []float64{20}, false},
+		{"put: CPU time", "this -Db", cpuLimit, []float64{4}, []float64{1}, []float64{2}, false},
+		{"put: mean latency", "this -Db", timeLimit, []float64{40}, []float64{10}, []float64{20}, false},
 	}, p.figuresOfRequests(contestants("old", p.equal, "new", p.variants), [][][]cost{{round}}))
 }

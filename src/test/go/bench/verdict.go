@@ -35,10 +35,12 @@ type comparedFigure struct {
 	// again is from a second cluster of the other build; nil without one. A cluster can be slower than an equal one for
 	// its whole life, which its rounds do not show.
 	again []float64
+	// unequal says that only one side has an AOT cache, which outweighs any difference of their code.
+	unequal bool
 }
 
-// ratio returns the geometric mean of the rounds' ratios, and the share of it that may be noise: two standard errors, or
-// the difference of the equal clusters if that is more. One round tells nothing about the noise.
+// ratio returns the geometric mean of the rounds' ratios, and the share of it that may be noise: two standard errors
+// (more for few rounds), or the difference of the equal clusters if that is more. One round tells nothing about the noise.
 func (f comparedFigure) ratio() (ratio, noise float64) {
 	var logs, gaps []float64
 	for round, own := range f.own {
@@ -54,14 +56,21 @@ func (f comparedFigure) ratio() (ratio, noise float64) {
 		return math.Exp(average), math.Inf(1)
 	}
 	variance := sumOf(mapped(logs, func(log float64) float64 { return (log - average) * (log - average) })) / (rounds - 1)
-	spread := max(2*math.Sqrt(variance/rounds), math.Abs(sumOf(gaps))/rounds)
+	spread := max(standardErrors(len(logs))*math.Sqrt(variance/rounds), math.Abs(sumOf(gaps))/rounds)
 	return math.Exp(average), math.Expm1(spread)
+}
+
+// standardErrors is Student's t for 95 % on one side, but at least 2.
+func standardErrors(rounds int) float64 {
+	return []float64{6.31, 2.92, 2.35, 2.13, 2}[min(rounds-2, 4)]
 }
 
 // outcome lets a figure pass only if even the noise cannot hide twice its limit. A figure that is no number is undecided.
 func (f comparedFigure) outcome() outcome {
 	ratio, noise := f.ratio()
 	switch {
+	case f.unequal:
+		return undecided
 	case ratio <= 1+f.limit && ratio*(1+noise) <= 1+2*f.limit:
 		return passes
 	case ratio > 1+max(f.limit, noise):
@@ -80,7 +89,9 @@ func exitWithVerdict(figures []comparedFigure) {
 	printTable([]string{"figure", "cluster", "ratio", "noise", "limit", "verdict"}, mapped(figures, func(f comparedFigure) []string {
 		ratio, noise := f.ratio()
 		shown := decimals(100*noise, 1) + " %"
-		if math.IsInf(noise, 0) {
+		if f.unequal {
+			shown = "only one side has an AOT cache: run ops/dev/aot there"
+		} else if math.IsInf(noise, 0) {
 			shown = "unknown"
 		}
 		return []string{f.name, f.cluster, decimals(ratio, 3), shown, decimals(1+f.limit, 2), f.outcome().String()}

@@ -29,6 +29,15 @@ func TestAFigurePassesOnlyIfItsNoiseHidesNoRegression(t *testing.T) {
 	}
 }
 
+func TestABuildWithoutAnAOTCacheIsNoMeasure(t *testing.T) {
+	figure := comparedFigure{limit: cpuLimit, own: []float64{1, 1}, other: []float64{2, 2}, unequal: true}
+	require.Equal(t, undecided, figure.outcome())
+}
+
+func TestTwoRoundsMustAgreeClosely(t *testing.T) {
+	require.Equal(t, undecided, comparedFigure{limit: cpuLimit, own: []float64{98, 102}, other: []float64{100, 100}}.outcome())
+}
+
 func TestAChangeOfTheMachinesSpeedIsNoNoise(t *testing.T) {
 	ratio, noise := comparedFigure{own: []float64{120, 240, 360}, other: []float64{100, 200, 300}}.ratio()
 	require.InDeltaSlice(t, []float64{1.2, 0}, []float64{ratio, noise}, 1e-9)

@@ -69,6 +69,7 @@ record Release(Checkout checkout, Request request, Consumer<String> progress) {
   void run(Build build) throws IOException {
     Preconditions.requireCleanCheckout(checkout);
     Preconditions.requireNew(version(), checkout);
+    var benchmarks = benchmarks();
     Path releases = Files.createDirectories(checkout.root().resolve("target/release"));
     try (var file = FileChannel.open(releases.resolve(".lock"), CREATE, WRITE);
         var lock = file.tryLock()) {
@@ -81,8 +82,10 @@ record Release(Checkout checkout, Request request, Consumer<String> progress) {
       } else {
         build(build, work);
       }
+      for (var arguments : benchmarks) {
+        benchmark(work, arguments);
+      }
       if (!request.skipsTests()) {
-        benchmark(work);
         test(work);
       }
       finish(work, releases.resolve(version().toString()));
@@ -166,30 +169,32 @@ record Release(Checkout checkout, Request request, Consumer<String> progress) {
     return next;
   }
 
-  /// No test measures speed, because other tests run beside it.
-  private void benchmark(Work work) throws IOException {
-    if (request.skipsBenchmarks()) {
-      return;
+  /// The arguments of each run of `ops/bench`. No test measures speed, because others run beside
+  /// it.
+  private List<List<String>> benchmarks() throws IOException {
+    if (request.skipsTests() || request.skipsBenchmarks()) {
+      return List.of();
     }
-    benchmark(work, "--check-perf");
-    var last = new Sources(checkout).lastRelease();
-    if (last.isPresent()) {
-      benchmark(work, "--against", new Sources(checkout).commitOf(last.get()));
-    }
+    var sources = new Sources(checkout);
+    var last = sources.lastRelease();
+    var check = List.of("--check-perf");
+    return last.isEmpty()
+        ? List.of(check)
+        : List.of(check, List.of("--against", sources.commitOf(last.get())));
   }
 
-  private void benchmark(Work work, String... arguments) throws IOException {
-    Path passed = work.directory().resolve("passed" + arguments[0]);
+  private void benchmark(Work work, List<String> arguments) throws IOException {
+    Path passed = work.directory().resolve("passed" + arguments.getFirst());
     if (Files.exists(passed)) {
       return;
     }
-    var words = Stream.concat(Stream.of("ops/bench"), Stream.of(arguments)).toArray(String[]::new);
+    var words = Stream.concat(Stream.of("ops/bench"), arguments.stream()).toArray(String[]::new);
     progress.accept("running " + String.join(" ", words) + "; leave the machine idle");
     if (!work.first().passes(words)) {
       throw new Failure(
           "%1$s has not passed in %2$s. Commit a fix to your branch, and run ops/release %3$s"
-              + " again. If the machine was busy, run ops/release %3$s --continue; to accept the"
-              + " figures, add --skip-benchmarks",
+              + " again. If it is undecided or the machine was busy, run ops/release %3$s"
+              + " --continue; to accept the figures, add --skip-benchmarks",
           String.join(" ", words), work.first().root(), version());
     }
     Files.createFile(passed);

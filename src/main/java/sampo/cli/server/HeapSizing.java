@@ -1,6 +1,7 @@
 package sampo.cli.server;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
+import com.sun.management.VMOption;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import sampo.cli.process.Invocation;
@@ -23,9 +24,6 @@ final class HeapSizing {
     /// The memory that the heap has taken from the operating system.
     long committed();
 
-    /// The part of [#committed] that has objects, whether or not they are garbage.
-    long used();
-
     /// The size of all objects that were ever created.
     long allocated();
 
@@ -39,7 +37,7 @@ final class HeapSizing {
   /// The system property by which `ops/sampo` says that [System#gc] does not stop the member.
   private static final String CONCURRENT = "sampo.concurrent-gc";
 
-  /// The system property by which `ops/sampo` says that no operator has chosen the free space.
+  /// The system property by which `ops/sampo` says that it has found no sizes of an operator.
   private static final String TUNED = "sampo.heap-tuning";
 
   private static final Duration INTERVAL = Duration.ofSeconds(5);
@@ -50,14 +48,14 @@ final class HeapSizing {
   /// A load that allocates less is light. An ordinary Kubernetes cluster allocates half of it.
   private static final long LIGHT_BYTES = 32 << 20;
 
-  /// A load that allocates at least this much is heavy.
+  /// A load is heavy if it allocates this much in two intervals in a row. One large request is not.
   private static final long HEAVY_BYTES = 128 << 20;
 
   /// The intervals in a row that must be light, so that a load in bursts keeps its heap.
   private static final int LIGHT_INTERVALS = 3;
 
-  /// The intervals in a row after which a heavy load is over. To grow again costs more than a short
-  /// burst gains from it.
+  /// A heavy load is over after so many intervals with less than half of [#HEAVY_BYTES]. To grow
+  /// again costs more than a short burst gains from it.
   private static final int CALM_INTERVALS = 12;
 
   /// A heap that has grown or shrunk by less is not worth a collection.
@@ -78,23 +76,26 @@ final class HeapSizing {
 
   private static final int LIGHT_MAX_FREE = 55;
 
-  /// A heavy load gets a heap for the objects of so many intervals.
-  private static final int HELD_INTERVALS = 4;
+  /// The most that a heavy load gets. A larger heap saves no more CPU time.
+  private static final long MAX_BUSY_BYTES = 1 << 30;
 
-  /// A larger heap saves no more CPU time.
-  private static final long MAX_BUSY_BYTES = 768 << 20;
+  /// What decides the size of the heap.
+  private enum Phase {
+    /// Its data do.
+    FITTED,
+    /// A heavy load does.
+    GROWN,
+    /// That load is over, and collections still gain memory.
+    RETURNING
+  }
 
   private final Heap heap;
   private final long maxBusyBytes;
-
+  private Phase phase = Phase.FITTED;
   private long allocatedBefore;
+  private long inLastInterval;
   private long lightIntervals;
-
-  /// The intervals in a row for which half of [#grownTo] would have been enough.
-  private int calmIntervals;
-
-  /// The size to which the heap was grown for the current load; 0 if it was not.
-  private long grownTo;
+  private long calmIntervals;
 
   /// The smallest size of the heap since the last collection that has gained nothing.
   private long atRest;
@@ -113,7 +114,7 @@ final class HeapSizing {
     var heap = new OfJvm();
     heap.keepFree(MIN_FREE, MAX_FREE);
     if (Boolean.getBoolean(CONCURRENT)) {
-      var sizing = new HeapSizing(heap, heap.isTuned ? Runtime.getRuntime().maxMemory() / 2 : 0);
+      var sizing = new HeapSizing(heap, heap.canGrow() ? Runtime.getRuntime().maxMemory() / 2 : 0);
       var _ =
           Worker.start("heap-sizing", Invocation.time())
               .every("the sizing of the heap", INTERVAL, sizing::tick);
@@ -127,14 +128,14 @@ final class HeapSizing {
     long committed = heap.committed();
     atRest = Math.min(atRest, committed);
     lightIntervals = allocated < LIGHT_BYTES ? lightIntervals + 1 : 0;
-    calmIntervals = HELD_INTERVALS * allocated < grownTo / 2 ? calmIntervals + 1 : 0;
-    if (isTightFor(allocated, committed)) {
-      grow(sizeFor(allocated));
-    } else if (calmIntervals >= CALM_INTERVALS) {
-      grownTo = 0;
-      heap.keepFree(MIN_FREE, MAX_FREE);
-      heap.collect();
-    } else if (committed < 2 * grownTo) {
+    long sustained = Math.min(allocated, inLastInterval);
+    inLastInterval = allocated;
+    calmIntervals = sustained < HEAVY_BYTES / 2 ? calmIntervals + 1 : 0;
+    if (phase != Phase.GROWN && sustained >= HEAVY_BYTES && 2 * committed <= maxBusyBytes) {
+      grow(committed);
+    } else if (phase != Phase.FITTED && calmIntervals >= CALM_INTERVALS) {
+      returnGrowth(committed);
+    } else if (phase != Phase.FITTED && committed <= maxBusyBytes) {
       heap.keepFree(MIN_FREE, 100);
     } else {
       fitToData(allocated, committed);
@@ -156,26 +157,20 @@ final class HeapSizing {
     }
   }
 
-  private long sizeFor(long allocated) {
-    return Math.min(HELD_INTERVALS * allocated, maxBusyBytes);
-  }
-
-  /// A growth costs two markings, so it must add a quarter, and is not repeated if it has fallen
-  /// short.
-  private boolean isTightFor(long allocated, long committed) {
-    return allocated >= HEAVY_BYTES && sizeFor(allocated) >= Math.max(committed, grownTo) * 5 / 4;
-  }
-
-  /// G1 takes no size, only a percentage of what is used at the end of a marking. The first
-  /// collection tells about how much that is. The percentage must not outlast the second one,
-  /// because a larger heap has more garbage, and would grow again.
-  private void grow(long size) {
-    grownTo = size;
-    heap.keepFree(MIN_FREE, 100);
-    heap.collect();
-    heap.keepFree(Math.clamp(100 - Math.ceilDiv(100 * heap.used(), size), MIN_FREE, 99), 100);
+  /// G1 takes no size, only a percentage of what is used at the end of a marking. This one gives a
+  /// full heap [#maxBusyBytes], and a usual one about half of that. It must not outlast this
+  /// collection, because a larger heap has more garbage, and would grow again.
+  private void grow(long committed) {
+    phase = Phase.GROWN;
+    heap.keepFree((int) (100 - Math.ceilDiv(100 * committed, maxBusyBytes)), 100);
     heap.collect();
     heap.keepFree(MIN_FREE, 100);
+  }
+
+  private void returnGrowth(long committed) {
+    heap.keepFree(MIN_FREE, MAX_FREE);
+    heap.collect();
+    phase = committed - heap.committed() < WORTH_BYTES ? Phase.FITTED : Phase.RETURNING;
   }
 
   private void shrink(long committed) {
@@ -191,15 +186,31 @@ final class HeapSizing {
     private static final String MIN = "MinHeapFreeRatio";
     private static final String MAX = "MaxHeapFreeRatio";
 
-    final boolean isTuned = Boolean.getBoolean(TUNED);
+    private final HotSpotDiagnosticMXBean jvm =
+        ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+
+    /// An operator can also give the percentages in ways that `ops/sampo` does not see.
+    private final boolean isTuned = Boolean.getBoolean(TUNED) && isDefault(MIN) && isDefault(MAX);
 
     private int minFree;
     private int maxFree;
 
+    private boolean isDefault(String option) {
+      return jvm.getVMOption(option).getOrigin() == VMOption.Origin.DEFAULT;
+    }
+
+    private boolean isOn(String option) {
+      return Boolean.parseBoolean(jvm.getVMOption(option).getValue());
+    }
+
+    /// Whether [#collect] resizes the heap as [#keepFree] says, without stopping a busy member.
+    boolean canGrow() {
+      return isTuned && isOn("ExplicitGCInvokesConcurrent") && !isOn("DisableExplicitGC");
+    }
+
     @Override
     public void keepFree(int min, int max) {
       if (isTuned && (min != minFree || max != maxFree)) {
-        var jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
         // The JVM rejects a minimum above the maximum.
         jvm.setVMOption(MIN, Integer.toString(MIN_FREE));
         jvm.setVMOption(MAX, Integer.toString(max));
@@ -212,11 +223,6 @@ final class HeapSizing {
     @Override
     public long committed() {
       return Runtime.getRuntime().totalMemory();
-    }
-
-    @Override
-    public long used() {
-      return committed() - Runtime.getRuntime().freeMemory();
     }
 
     @Override

@@ -20,6 +20,7 @@ final class HeapSizingTest {
     long allocated = 20 * MIB;
     long needed = 32 * MIB;
     long largest = Long.MAX_VALUE;
+    int usedPercent = 60;
     int collections;
 
     @Override
@@ -35,11 +36,6 @@ final class HeapSizingTest {
     }
 
     @Override
-    public long used() {
-      return needed * 6 / 10;
-    }
-
-    @Override
     public long allocated() {
       return allocated;
     }
@@ -50,7 +46,7 @@ final class HeapSizingTest {
       committed =
           maxFree < 100
               ? Math.max(needed, committed / 2)
-              : Math.clamp(used() * 100 / (100 - minFree), committed, largest);
+              : Math.clamp(needed * usedPercent / (100 - minFree), committed, largest);
     }
   }
 
@@ -120,12 +116,13 @@ final class HeapSizingTest {
     assertThat(heap.collections).as("the size at rest is known now").isEqualTo(5);
   }
 
-  @Test
-  void aHeavyLoadGetsABoundedHeapOnceAndKeepsIt() {
-    heap.needed = 120 * MIB;
+  @ParameterizedTest
+  @ValueSource(ints = {50, 100})
+  void aHeavyLoadGetsABoundedHeapOnceAndKeepsIt(int usedPercent) {
+    heap.usedPercent = usedPercent;
     allocate(5000, 100);
-    assertThat(heap.committed).isBetween(600 * MIB, 768 * MIB);
-    assertThat(heap.collections).isEqualTo(2);
+    assertThat(heap.committed).isBetween(400 * MIB, 1024 * MIB);
+    assertThat(heap.collections).isOne();
     assertThat(heap.minFree).as("a marking does not grow it again").isEqualTo(30);
     assertThat(heap.maxFree).as("a marking does not shrink it").isEqualTo(100);
   }
@@ -133,21 +130,37 @@ final class HeapSizingTest {
   @Test
   void aHeavyLoadInBurstsKeepsItsHeap() {
     for (int i = 0; i < 20; i++) {
-      allocate(300, 1);
-      allocate(0, 11);
+      allocate(300, 2);
+      allocate(0, 10);
     }
-    assertThat(heap.collections).isEqualTo(2);
+    assertThat(heap.collections).isOne();
+  }
+
+  @Test
+  void singleLargeRequestsNeitherGrowTheHeapNorKeepItLarge() {
+    sendSingleLargeRequests();
+    assertThat(heap.collections).isZero();
+    allocate(300, 2);
+    sendSingleLargeRequests();
+    assertThat(heap.committed).isEqualTo(heap.needed);
+  }
+
+  private void sendSingleLargeRequests() {
+    for (int i = 0; i < 10; i++) {
+      allocate(10, 1);
+      allocate(500, 1);
+      allocate(10, 1);
+    }
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {0, 10, 40})
+  @ValueSource(ints = {0, 10, 60})
   void theHeapShrinksWhenTheLoadFallsAndGrowsWithTheNextOne(int mib) {
-    heap.needed = 120 * MIB;
     for (int i = 0; i < 2; i++) {
       allocate(300, 3);
-      assertThat(heap.committed).isGreaterThan(600 * MIB);
-      allocate(mib, 12);
-      assertThat(heap.committed).isLessThanOrEqualTo(384 * MIB);
+      assertThat(heap.committed).isGreaterThan(400 * MIB);
+      allocate(mib, 20);
+      assertThat(heap.committed).isEqualTo(heap.needed);
     }
   }
 
@@ -155,18 +168,21 @@ final class HeapSizingTest {
   void aGrowthThatFallsShortIsNotRepeated() {
     heap.largest = 200 * MIB;
     allocate(300, 100);
-    assertThat(heap.collections).isEqualTo(2);
+    assertThat(heap.collections).isOne();
   }
 
   @Test
   void theHeapOfALargeStoreIsLeftAlone() {
-    assertThat(freeAfter(2000, 5000)).isEqualTo("30 to 40");
+    for (int i = 0; i < 3; i++) {
+      assertThat(freeAfter(600, 5000)).isEqualTo("30 to 40");
+    }
     assertThat(heap.collections).isZero();
   }
 
   @ParameterizedTest
   @ValueSource(ints = {0, 48, 256})
   void aLoadGetsNoMoreThanItsBound(int mib) {
+    heap.usedPercent = 100;
     sizing = new HeapSizing(heap, mib * MIB);
     allocate(5000, 10);
     assertThat(heap.committed).isLessThanOrEqualTo(Math.max(32, mib) * MIB);
