@@ -19,7 +19,6 @@ final class Preconditions {
           new Tool("git", "apt install git"),
           new Tool("dpkg-deb", "apt install dpkg"),
           new Tool("sha256sum", "apt install coreutils"),
-          new Tool("go", "https://go.dev/doc/install"),
           new Tool("helm", "version 3 or later; conda-forge has it as kubernetes-helm"));
 
   private Preconditions() {}

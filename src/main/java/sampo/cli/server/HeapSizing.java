@@ -1,7 +1,6 @@
 package sampo.cli.server;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
-import com.sun.management.VMOption;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import sampo.cli.process.Invocation;
@@ -61,7 +60,8 @@ final class HeapSizing {
   /// A heap that has grown or shrunk by less is not worth a collection.
   private static final long WORTH_BYTES = 16 << 20;
 
-  /// The usual percentages of free space. With less, G1 would mark all objects again and again.
+  /// The percentages of free space with which `ops/sampo` starts a member. With less, G1 would mark
+  /// all objects again and again.
   private static final int MIN_FREE = 30;
 
   private static final int MAX_FREE = 40;
@@ -100,10 +100,11 @@ final class HeapSizing {
   /// The smallest size of the heap since the last collection that has gained nothing.
   private long atRest;
 
-  /// @param maxBusyBytes the size up to which the heap is grown for a load
+  /// @param maxBusyBytes the size up to which the heap is grown for a load. Near [#ROOMY_BYTES] a
+  ///   growth would gain nothing, so there is none
   HeapSizing(Heap heap, long maxBusyBytes) {
     this.heap = heap;
-    this.maxBusyBytes = Math.min(maxBusyBytes, MAX_BUSY_BYTES);
+    this.maxBusyBytes = maxBusyBytes < 2 * ROOMY_BYTES ? 0 : Math.min(maxBusyBytes, MAX_BUSY_BYTES);
     this.allocatedBefore = heap.allocated();
     this.atRest = heap.committed();
   }
@@ -111,9 +112,8 @@ final class HeapSizing {
   /// Begins to watch the heap of this JVM, if its collections are concurrent. A load alone gets
   /// only half of the largest heap, because a container has little memory beyond that limit.
   static void start() {
-    var heap = new OfJvm();
-    heap.keepFree(MIN_FREE, MAX_FREE);
     if (Boolean.getBoolean(CONCURRENT)) {
+      var heap = new OfJvm();
       var sizing = new HeapSizing(heap, heap.canGrow() ? Runtime.getRuntime().maxMemory() / 2 : 0);
       var _ =
           Worker.start("heap-sizing", Invocation.time())
@@ -131,11 +131,14 @@ final class HeapSizing {
     long sustained = Math.min(allocated, inLastInterval);
     inLastInterval = allocated;
     calmIntervals = sustained < HEAVY_BYTES / 2 ? calmIntervals + 1 : 0;
+    if (committed > maxBusyBytes) {
+      phase = Phase.FITTED;
+    }
     if (phase != Phase.GROWN && sustained >= HEAVY_BYTES && 2 * committed <= maxBusyBytes) {
       grow(committed);
     } else if (phase != Phase.FITTED && calmIntervals >= CALM_INTERVALS) {
       returnGrowth(committed);
-    } else if (phase != Phase.FITTED && committed <= maxBusyBytes) {
+    } else if (phase != Phase.FITTED && committed >= ROOMY_BYTES) {
       heap.keepFree(MIN_FREE, 100);
     } else {
       fitToData(allocated, committed);
@@ -158,7 +161,7 @@ final class HeapSizing {
   }
 
   /// G1 takes no size, only a percentage of what is used at the end of a marking. This one gives a
-  /// full heap [#maxBusyBytes], and a usual one about half of that. It must not outlast this
+  /// full heap [#maxBusyBytes], and a usual one a third to half of that. It must not outlast this
   /// collection, because a larger heap has more garbage, and would grow again.
   private void grow(long committed) {
     phase = Phase.GROWN;
@@ -190,22 +193,19 @@ final class HeapSizing {
         ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
 
     /// An operator can also give the percentages in ways that `ops/sampo` does not see.
-    private final boolean isTuned = Boolean.getBoolean(TUNED) && isDefault(MIN) && isDefault(MAX);
+    private final boolean isTuned =
+        Boolean.getBoolean(TUNED) && has(MIN, MIN_FREE) && has(MAX, MAX_FREE);
 
-    private int minFree;
-    private int maxFree;
+    private int minFree = MIN_FREE;
+    private int maxFree = MAX_FREE;
 
-    private boolean isDefault(String option) {
-      return jvm.getVMOption(option).getOrigin() == VMOption.Origin.DEFAULT;
-    }
-
-    private boolean isOn(String option) {
-      return Boolean.parseBoolean(jvm.getVMOption(option).getValue());
+    private boolean has(String option, Object value) {
+      return jvm.getVMOption(option).getValue().equals(value.toString());
     }
 
     /// Whether [#collect] resizes the heap as [#keepFree] says, without stopping a busy member.
     boolean canGrow() {
-      return isTuned && isOn("ExplicitGCInvokesConcurrent") && !isOn("DisableExplicitGC");
+      return isTuned && has("ExplicitGCInvokesConcurrent", true) && has("DisableExplicitGC", false);
     }
 
     @Override

@@ -32,7 +32,7 @@ final class HeapSizingJvmTest {
         "-XX:+DisableExplicitGC",
         "-XX:-ExplicitGCInvokesConcurrent"
       })
-  void anOperatorsOptionsFailNoStartupAndRuleOutGrowth(String options) throws Exception {
+  void anOperatorsOptionsCauseNoFailureAndRuleOutGrowth(String options) throws Exception {
     assertThat(run(Started.class, options.split(" "))).isEqualToIgnoringNewLines("false");
   }
 
@@ -49,6 +49,8 @@ final class HeapSizingJvmTest {
                 "@ops/jvm/server-g1.options",
                 "-Xms32m",
                 "-Xmx4g",
+                "-XX:MinHeapFreeRatio=30",
+                "-XX:MaxHeapFreeRatio=40",
                 "-Dsampo.heap-tuning=true",
                 // G1's own growth depends on the speed of the machine, so its steps are minimal.
                 "-XX:+UnlockExperimentalVMOptions",
@@ -62,13 +64,13 @@ final class HeapSizingJvmTest {
     return output;
   }
 
-  /// Sets the percentages as a member does at its startup, and prints whether its heap may grow.
+  /// Sets the percentages as a member does under a load, and prints whether its heap may grow.
   static final class Started {
     private Started() {}
 
     static void main() {
       var heap = new HeapSizing.OfJvm();
-      heap.keepFree(30, 40);
+      heap.keepFree(60, 100);
       System.out.println(heap.canGrow());
     }
   }
@@ -79,7 +81,6 @@ final class HeapSizingJvmTest {
 
     static void main() {
       var heap = new HeapSizing.OfJvm();
-      heap.keepFree(30, 40);
       var sizing = new HeapSizing(heap, Long.MAX_VALUE);
       var live = new ArrayDeque<byte[]>();
       for (int interval = 0; interval < 2; interval++) {

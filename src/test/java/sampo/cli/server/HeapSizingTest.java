@@ -166,9 +166,25 @@ final class HeapSizingTest {
 
   @Test
   void aGrowthThatFallsShortIsNotRepeated() {
-    heap.largest = 200 * MIB;
+    heap.largest = 100 * MIB;
     allocate(300, 100);
     assertThat(heap.collections).isOne();
+    assertThat(heap.minFree).as("as for any small heap under a load").isEqualTo(60);
+  }
+
+  @Test
+  void aHeapThatHasPassedItsBoundAndShrunkGrowsAgain() {
+    allocate(300, 2);
+    assertThat(freeAfter(1100, 300)).isEqualTo("30 to 40");
+    freeAfter(200, 300);
+    assertThat(heap.collections).isEqualTo(2);
+  }
+
+  @Test
+  void aSmallContainerHasNoCollectionsUnderALoad() {
+    sizing = new HeapSizing(heap, 256 * MIB);
+    allocate(5000, 10);
+    assertThat(heap.collections).isZero();
   }
 
   @Test
@@ -180,7 +196,7 @@ final class HeapSizingTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {0, 48, 256})
+  @ValueSource(ints = {0, 512, 700})
   void aLoadGetsNoMoreThanItsBound(int mib) {
     heap.usedPercent = 100;
     sizing = new HeapSizing(heap, mib * MIB);
