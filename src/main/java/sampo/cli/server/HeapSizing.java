@@ -79,11 +79,11 @@ final class HeapSizing {
   /// The most that a heavy load gets. A larger heap saves no more CPU time.
   private static final long MAX_BUSY_BYTES = 1 << 30;
 
-  /// What decides the size of the heap.
+  /// The reason for the size of the heap.
   private enum Phase {
-    /// Its data do.
+    /// It fits the data.
     FITTED,
-    /// A heavy load does.
+    /// It was grown for a heavy load.
     GROWN,
     /// That load is over, and collections still gain memory.
     RETURNING
