@@ -58,18 +58,14 @@ func startGenerator(process *exec.Cmd) *generator {
 	return g
 }
 
-// beginLoad starts Sampo's load generator. The format yields its arguments, separated by spaces.
-func (w *workspace) beginLoad(at []*member, format string, arguments ...any) *generator {
+// load runs Sampo's load generator on all members. The format yields its arguments, separated by spaces.
+func (c *localCluster) load(format string, arguments ...any) report {
 	words := strings.Fields(fmt.Sprintf("bench "+format, arguments...))
-	process := exec.Command(w.file("ops/sampo"), append(words, endpointsFlag(at), "-w", "json")...)
+	process := exec.Command(c.file("ops/sampo"), append(words, endpointsFlag(c.members), "-w", "json")...)
 	process.Stderr = os.Stderr
-	return startGenerator(process)
-}
-
-// wait returns the report of Sampo's load generator.
-func (g *generator) wait() report {
+	g := startGenerator(process)
 	<-g.ended
-	load := strings.Join(g.process.Args[1:], " ")
+	load := strings.Join(process.Args[1:], " ")
 	r, err := parseReport(g.output.String())
 	if err != nil {
 		fail("no figures for: %s", load)
@@ -77,11 +73,6 @@ func (g *generator) wait() report {
 		say("%s: %d errors: %v", load, r.Errors, r.ByText)
 	}
 	return r
-}
-
-// load runs Sampo's load generator on all members.
-func (c *localCluster) load(format string, arguments ...any) report {
-	return c.beginLoad(c.members, format, arguments...).wait()
 }
 
 // loadWithEtcd runs etcd's load generator on all members. It has no time limit.

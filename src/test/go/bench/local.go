@@ -23,7 +23,6 @@ type localCluster struct {
 	flags         []string // of each member
 	nextPort      int
 	healthyWithin time.Duration
-	created       int // the number of the last member
 }
 
 // newSampo returns a cluster without members. Its flags have the syntax of SAMPO_FLAGS.
@@ -60,12 +59,12 @@ func (c *localCluster) isSampo() bool { return c.system.name == "sampo" }
 
 // grow adds a member that is not started. It has the first free ports of the next ten.
 func (c *localCluster) grow() *member {
-	lastPort, c.nextPort, c.created = c.nextPort-1, c.nextPort+10, c.created+1
+	lastPort, c.nextPort = c.nextPort-1, c.nextPort+10
 	peerScheme := "https"
 	if c.isSampo() {
 		peerScheme = "http"
 	}
-	m := newMember(c.system, c.directory, fmt.Sprint("m", c.created), peerScheme, 0)
+	m := newMember(c.system, c.directory, fmt.Sprint("m", len(c.members)+1), peerScheme, 0)
 	m.flags = c.flags
 	c.members = append(c.members, m)
 	return m
