@@ -20,7 +20,7 @@ type pairing struct {
 	equal, threads   bool
 	loads            []pairedLoad
 	warmUp, duration time.Duration
-	rounds           int
+	rounds, repeats  int
 	// starts is 0 if the cold start is not among the loads.
 	starts, puts int
 }
@@ -32,6 +32,9 @@ func parsePairing(arguments []string) (p pairing) {
 	flags.StringVar(&p.other, "other", "", "the path of ops/bin/etcd of the other build; ops/bench sets it")
 	flags.Func("with", "`settings` of a cluster in place of this build's defaults: flags, options of the JVM, and the path of "+
 		"another program; repeat it for more clusters", func(text string) error {
+		if slices.Contains(p.variants, text) {
+			return fmt.Errorf("%q is given twice; --equal shows what equal clusters differ by", text)
+		}
 		p.variants = append(p.variants, text)
 		return checkPrograms(text)
 	})
@@ -40,6 +43,7 @@ func parsePairing(arguments []string) (p pairing) {
 	flags.DurationVar(&p.warmUp, "warm", 5*time.Minute, "of all loads together; with 0, the rounds show the warm-up")
 	flags.DurationVar(&p.duration, "duration", 20*time.Second, "of each load in a round, such as 20s or 2m")
 	flags.IntVar(&p.rounds, "rounds", 5, "the table has the sums of all rounds, and the range of their ratios")
+	flags.IntVar(&p.repeats, "repeats", 2, "how often a load that has not passed gets further rounds, on new clusters")
 	flags.IntVar(&p.starts, "starts", 5, "of each build, for the "+coldStartLabel)
 	flags.IntVar(&p.puts, "puts", 100_000, "in each of the three parts of the "+coldStartLabel)
 	flags.BoolVar(&p.threads, "threads", false, "also print the CPU time by thread")
@@ -47,6 +51,9 @@ func parsePairing(arguments []string) (p pairing) {
 	p.loads = slices.DeleteFunc(pairedLoads(), func(load pairedLoad) bool { return !strings.Contains(load.label, *only) })
 	if p.rounds < 1 || p.duration <= 0 || p.starts < 1 || p.puts < 1 {
 		fail("--rounds, --duration, --starts and --puts must be positive")
+	}
+	if p.repeats < 0 {
+		fail("--repeats must not be negative")
 	}
 	if !strings.Contains(coldStartLabel, *only) {
 		p.starts = 0
@@ -71,14 +78,43 @@ func checkPrograms(variant string) error {
 // against compares several builds or settings, and exits with its verdict.
 func against(arguments []string) {
 	p := parsePairing(arguments)
-	var figures []comparedFigure
+	exitWithVerdict(p.measureUntilClear(pairing.measure))
+}
+
+// measureUntilClear repeats the loads that have not passed, because one of many figures often fails by chance. Their earlier
+// rounds still count, so that a regression cannot pass by one lucky attempt.
+func (p pairing) measureUntilClear(measure func(pairing) []comparedFigure) []comparedFigure {
+	figures := measure(p)
+	for range p.repeats {
+		isClear := func(load string) bool {
+			return !slices.ContainsFunc(figures, func(f comparedFigure) bool {
+				return strings.HasPrefix(f.name, load+": ") && f.needsMoreRounds()
+			})
+		}
+		p.loads = slices.DeleteFunc(slices.Clone(p.loads), func(load pairedLoad) bool { return isClear(load.label) })
+		if isClear(coldStartLabel) {
+			p.starts = 0
+		}
+		if len(p.loads) == 0 && p.starts == 0 {
+			break
+		}
+		say("repeating the loads that have not passed, on new clusters")
+		for _, more := range measure(p) {
+			first := slices.IndexFunc(figures, func(f comparedFigure) bool { return f.name == more.name && f.cluster == more.cluster })
+			figures[first].addRounds(more)
+		}
+	}
+	return figures
+}
+
+func (p pairing) measure() (figures []comparedFigure) {
 	if p.starts > 0 {
 		figures = p.compareColdStarts()
 	}
 	if len(p.loads) > 0 {
 		figures = append(figures, p.compareRequests()...)
 	}
-	exitWithVerdict(figures)
+	return figures
 }
 
 // compareRequests measures the cost of requests.

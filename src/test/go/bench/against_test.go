@@ -1,6 +1,7 @@
 package main
 
 import (
+	"slices"
 	"strconv"
 	"testing"
 	"time"
@@ -48,12 +49,14 @@ func TestAnEventTellsTheTimeSinceItsWrite(t *testing.T) {
 
 func TestAMistakeIsRejectedBeforeACommitIsBuilt(t *testing.T) {
 	for line, message := range map[string]string{
-		"HEAD --load nothing": "lone requests of Kubernetes",
-		"HEAD --rounds 0":     "must be positive",
-		"HEAD --starts 0":     "must be positive",
-		"HEAD --unknown":      "not defined",
-		"HEAD --with 200":     "is no program",
-		"against_test.go":     "needs a commit",
+		"HEAD --load nothing":      "lone requests of Kubernetes",
+		"HEAD --rounds 0":          "must be positive",
+		"HEAD --starts 0":          "must be positive",
+		"HEAD --repeats -1":        "must not be negative",
+		"HEAD --with -a --with -a": "given twice",
+		"HEAD --unknown":           "not defined",
+		"HEAD --with 200":          "is no program",
+		"against_test.go":          "needs a commit",
 	} {
 		text, code := runScript(t, "bench --against "+line)
 		require.NotZero(t, code, text)
@@ -88,6 +91,22 @@ func TestAShortColdStartHasItsRatesButDecidesNothing(t *testing.T) {
 	require.Regexp(t, `\| this[^|]*\| [\d.]+ \| [\d.]+( \| [1-9][\d,]*){3} \|`, text)
 	require.Contains(t, text, "saturated cold start: time for the first 3,000 puts | this")
 	require.NotContains(t, text, "lone requests")
+}
+
+func TestOnlyLoadsThatHaveNotPassedAreRepeatedAndAllTheirRoundsCount(t *testing.T) {
+	attempts := map[string][]float64{"equal": {100}, "unlucky": {108, 100}, "slower": {115, 100, 115}, coldStartLabel: {100}}
+	p := pairing{repeats: 2, starts: 1, loads: []pairedLoad{{label: "equal"}, {label: "unlucky"}, {label: "slower"}}}
+	figures := p.measureUntilClear(func(p pairing) []comparedFigure {
+		loads := append(mapped(p.loads, func(load pairedLoad) string { return load.label }), slices.Repeat([]string{coldStartLabel}, p.starts)...)
+		return mapped(loads, func(load string) comparedFigure {
+			require.NotEmpty(t, attempts[load], "a needless attempt at %s", load)
+			own := attempts[load][0]
+			attempts[load] = attempts[load][1:]
+			return comparedFigure{name: load + ": CPU time", limit: cpuLimit, own: slices.Repeat([]float64{own}, 5), other: slices.Repeat([]float64{100}, 5)}
+		})
+	})
+	require.Equal(t, []outcome{passes, passes, worse, passes}, mapped(figures, comparedFigure.outcome))
+	require.Equal(t, []int{5, 10, 15, 5}, mapped(figures, func(f comparedFigure) int { return len(f.own) }))
 }
 
 func TestTheVerdictComparesEachVariantWithBothClustersOfTheOtherBuild(t *testing.T) {

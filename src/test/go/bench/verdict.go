@@ -80,6 +80,15 @@ func (f comparedFigure) outcome() outcome {
 	}
 }
 
+// needsMoreRounds is false for a trial of one round, and if more rounds cannot change the outcome.
+func (f comparedFigure) needsMoreRounds() bool {
+	return f.outcome() != passes && !f.unequal && len(f.own) > 1
+}
+
+func (f *comparedFigure) addRounds(more comparedFigure) {
+	f.own, f.other, f.again = append(f.own, more.own...), append(f.other, more.other...), append(f.again, more.again...)
+}
+
 func gravest(figures []comparedFigure) outcome {
 	return slices.Max(mapped(figures, comparedFigure.outcome))
 }
