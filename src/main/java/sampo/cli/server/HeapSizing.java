@@ -85,7 +85,7 @@ final class HeapSizing {
     FITTED,
     /// It was grown for a heavy load.
     GROWN,
-    /// That load is over, and collections still gain memory.
+    /// That load is over, or the heap has passed its bound, and collections may gain memory.
     RETURNING
   }
 
@@ -131,14 +131,15 @@ final class HeapSizing {
     long sustained = Math.min(allocated, inLastInterval);
     inLastInterval = allocated;
     calmIntervals = sustained < HEAVY_BYTES / 2 ? calmIntervals + 1 : 0;
-    if (committed > maxBusyBytes) {
-      phase = Phase.FITTED;
+    boolean isWithinBound = committed <= maxBusyBytes;
+    if (phase == Phase.GROWN && !isWithinBound) {
+      phase = Phase.RETURNING;
     }
     if (phase != Phase.GROWN && sustained >= HEAVY_BYTES && 2 * committed <= maxBusyBytes) {
       grow(committed);
     } else if (phase != Phase.FITTED && calmIntervals >= CALM_INTERVALS) {
       returnGrowth(committed);
-    } else if (phase != Phase.FITTED && committed >= ROOMY_BYTES) {
+    } else if (phase != Phase.FITTED && isWithinBound && committed >= ROOMY_BYTES) {
       heap.keepFree(MIN_FREE, 100);
     } else {
       fitToData(allocated, committed);

@@ -181,6 +181,14 @@ final class HeapSizingTest {
   }
 
   @Test
+  void aHeapThatHasPassedItsBoundIsReturnedUnderALightLoad() {
+    allocate(300, 2);
+    freeAfter(1100, 300);
+    allocate(20, 20);
+    assertThat(heap.committed).isEqualTo(heap.needed);
+  }
+
+  @Test
   void aSmallContainerHasNoCollectionsUnderALoad() {
     sizing = new HeapSizing(heap, 256 * MIB);
     allocate(5000, 10);
