@@ -186,16 +186,8 @@ public final class JournalStore
       // The plugin stops when it cannot open its files. Without this watch, recovery would
       // only fail after its timeout.
       context.watch(Adapter.toTyped(JournalReader.plugin(context.getSystem())));
-      return store.unpublished();
+      return store;
     });
-  }
-
-  /// This behavior, but without publishing each event to the event stream, which has no subscribers
-  /// and costs a thread switch. Only the Scala API can turn that off, and the cast is needed
-  /// because Java does not see that the Scala type is a [Behavior].
-  @SuppressWarnings("unchecked")
-  private Behavior<Message> unpublished() {
-    return (Behavior<Message>) (Object) createEventSourcedBehavior().withEventPublishing(false);
   }
 
   @Override
