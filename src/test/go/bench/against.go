@@ -15,10 +15,11 @@ import (
 // pairing is what the flags of ops/bench --against ask for.
 type pairing struct {
 	options
-	other            string
-	variants         []string
-	equal, threads   bool
-	loads            []pairedLoad
+	other          string
+	variants       []string
+	equal, threads bool
+	// warmLoads stay the same when only some loads are repeated.
+	loads, warmLoads []pairedLoad
 	warmUp, duration time.Duration
 	rounds, repeats  int
 	// starts is 0 if the cold start is not among the loads.
@@ -43,12 +44,13 @@ func parsePairing(arguments []string) (p pairing) {
 	flags.DurationVar(&p.warmUp, "warm", 5*time.Minute, "of all loads together; with 0, the rounds show the warm-up")
 	flags.DurationVar(&p.duration, "duration", 20*time.Second, "of each load in a round, such as 20s or 2m")
 	flags.IntVar(&p.rounds, "rounds", 5, "the table has the sums of all rounds, and the range of their ratios")
-	flags.IntVar(&p.repeats, "repeats", 2, "how often a load that has not passed gets further rounds, on new clusters")
+	flags.IntVar(&p.repeats, "repeats", 2, "how often an undecided load gets further rounds, on new clusters")
 	flags.IntVar(&p.starts, "starts", 5, "of each build, for the "+coldStartLabel)
 	flags.IntVar(&p.puts, "puts", 100_000, "in each of the three parts of the "+coldStartLabel)
 	flags.BoolVar(&p.threads, "threads", false, "also print the CPU time by thread")
 	parse(flags, arguments)
 	p.loads = slices.DeleteFunc(pairedLoads(), func(load pairedLoad) bool { return !strings.Contains(load.label, *only) })
+	p.warmLoads = p.loads
 	if p.rounds < 1 || p.duration <= 0 || p.starts < 1 || p.puts < 1 {
 		fail("--rounds, --duration, --starts and --puts must be positive")
 	}
@@ -81,7 +83,7 @@ func against(arguments []string) {
 	exitWithVerdict(p.measureUntilClear(pairing.measure))
 }
 
-// measureUntilClear repeats the loads that have not passed, because one of many figures often fails by chance. Their earlier
+// measureUntilClear repeats the undecided loads, because one of many figures is often too noisy by chance. Their earlier
 // rounds still count, so that a regression cannot pass by one lucky attempt.
 func (p pairing) measureUntilClear(measure func(pairing) []comparedFigure) []comparedFigure {
 	figures := measure(p)
@@ -98,7 +100,7 @@ func (p pairing) measureUntilClear(measure func(pairing) []comparedFigure) []com
 		if len(p.loads) == 0 && p.starts == 0 {
 			break
 		}
-		say("repeating the loads that have not passed, on new clusters")
+		say("repeating the undecided loads, on new clusters")
 		for _, more := range measure(p) {
 			first := slices.IndexFunc(figures, func(f comparedFigure) bool { return f.name == more.name && f.cluster == more.cluster })
 			figures[first].addRounds(more)
@@ -133,7 +135,7 @@ func (p pairing) compareRequests() []comparedFigure {
 	}
 	for end := time.Now().Add(p.warmUp); time.Now().Before(end); {
 		say("warming up for another %.0f s", time.Until(end).Seconds())
-		for _, load := range p.loads {
+		for _, load := range p.warmLoads {
 			takeTurns(all, load, min(10*time.Second, p.warmUp))
 		}
 	}

@@ -93,20 +93,22 @@ func TestAShortColdStartHasItsRatesButDecidesNothing(t *testing.T) {
 	require.NotContains(t, text, "lone requests")
 }
 
-func TestOnlyLoadsThatHaveNotPassedAreRepeatedAndAllTheirRoundsCount(t *testing.T) {
-	attempts := map[string][]float64{"equal": {100}, "unlucky": {108, 100}, "slower": {115, 100, 115}, coldStartLabel: {100}}
-	p := pairing{repeats: 2, starts: 1, loads: []pairedLoad{{label: "equal"}, {label: "unlucky"}, {label: "slower"}}}
+func TestOnlyUndecidedLoadsAreRepeatedAndAllTheirRoundsCount(t *testing.T) {
+	steady, unlucky, noisy := []float64{100, 100, 100, 100}, []float64{90, 112, 92, 110}, []float64{70, 150, 75, 160}
+	attempts := map[string][][]float64{"equal": {steady}, "unlucky": {unlucky, steady}, "noisy": {noisy, steady, steady},
+		"slower": {{112, 112, 112, 112}}, coldStartLabel: {steady}}
+	p := pairing{repeats: 2, starts: 1, loads: []pairedLoad{{label: "equal"}, {label: "unlucky"}, {label: "noisy"}, {label: "slower"}}}
 	figures := p.measureUntilClear(func(p pairing) []comparedFigure {
-		loads := append(mapped(p.loads, func(load pairedLoad) string { return load.label }), slices.Repeat([]string{coldStartLabel}, p.starts)...)
-		return mapped(loads, func(load string) comparedFigure {
+		loads := mapped(p.loads, func(load pairedLoad) string { return load.label })
+		return mapped(append(loads, slices.Repeat([]string{coldStartLabel}, p.starts)...), func(load string) comparedFigure {
 			require.NotEmpty(t, attempts[load], "a needless attempt at %s", load)
 			own := attempts[load][0]
 			attempts[load] = attempts[load][1:]
-			return comparedFigure{name: load + ": CPU time", limit: cpuLimit, own: slices.Repeat([]float64{own}, 5), other: slices.Repeat([]float64{100}, 5)}
+			return comparedFigure{name: load + ": CPU time", limit: cpuLimit, own: own, other: steady}
 		})
 	})
-	require.Equal(t, []outcome{passes, passes, worse, passes}, mapped(figures, comparedFigure.outcome))
-	require.Equal(t, []int{5, 10, 15, 5}, mapped(figures, func(f comparedFigure) int { return len(f.own) }))
+	require.Equal(t, []outcome{passes, passes, undecided, worse, passes}, mapped(figures, comparedFigure.outcome))
+	require.Equal(t, []int{4, 8, 12, 4, 4}, mapped(figures, func(f comparedFigure) int { return len(f.own) }))
 }
 
 func TestTheVerdictComparesEachVariantWithBothClustersOfTheOtherBuild(t *testing.T) {

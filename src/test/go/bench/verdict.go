@@ -80,9 +80,10 @@ func (f comparedFigure) outcome() outcome {
 	}
 }
 
-// needsMoreRounds is false for a trial of one round, and if more rounds cannot change the outcome.
+// needsMoreRounds is false for a trial of one round, and if more rounds cannot help. A worse figure stays worse, because new
+// clusters may lack the state that caused it.
 func (f comparedFigure) needsMoreRounds() bool {
-	return f.outcome() != passes && !f.unequal && len(f.own) > 1
+	return f.outcome() == undecided && !f.unequal && len(f.own) > 1
 }
 
 func (f *comparedFigure) addRounds(more comparedFigure) {
