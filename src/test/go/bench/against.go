@@ -84,25 +84,28 @@ func against(arguments []string) {
 }
 
 // measureUntilClear repeats the undecided loads, because one of many figures is often too noisy by chance. Their earlier
-// rounds still count, so that a regression cannot pass by one lucky attempt.
+// rounds still count, so that a regression cannot pass by one lucky attempt. A worse figure ends the repeats, because new
+// clusters may lack the state that caused it.
 func (p pairing) measureUntilClear(measure func(pairing) []comparedFigure) []comparedFigure {
 	figures := measure(p)
 	for range p.repeats {
 		isClear := func(load string) bool {
 			return !slices.ContainsFunc(figures, func(f comparedFigure) bool {
-				return strings.HasPrefix(f.name, load+": ") && f.needsMoreRounds()
+				return f.load == load && f.needsMoreRounds()
 			})
 		}
 		p.loads = slices.DeleteFunc(slices.Clone(p.loads), func(load pairedLoad) bool { return isClear(load.label) })
 		if isClear(coldStartLabel) {
 			p.starts = 0
 		}
-		if len(p.loads) == 0 && p.starts == 0 {
+		if gravest(figures) == worse || len(p.loads) == 0 && p.starts == 0 {
 			break
 		}
 		say("repeating the undecided loads, on new clusters")
 		for _, more := range measure(p) {
-			first := slices.IndexFunc(figures, func(f comparedFigure) bool { return f.name == more.name && f.cluster == more.cluster })
+			first := slices.IndexFunc(figures, func(f comparedFigure) bool {
+				return f.load == more.load && f.name == more.name && f.cluster == more.cluster
+			})
 			figures[first].addRounds(more)
 		}
 	}
@@ -163,7 +166,7 @@ func (p pairing) figuresOfRequests(all []*contestant, results [][][]cost) (figur
 				of := func(contestant int) []float64 {
 					return mapped(results[l], func(round []cost) float64 { return figure(round[contestant]) })
 				}
-				compared := comparedFigure{name: load.label + ": " + name, cluster: all[i].name(), limit: limit, own: of(i), other: of(0),
+				compared := comparedFigure{load: load.label, name: name, cluster: all[i].name(), limit: limit, own: of(i), other: of(0),
 					unequal: all[i].lacksCache != all[0].lacksCache}
 				if p.equal {
 					compared.again = of(1)

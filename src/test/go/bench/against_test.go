@@ -96,19 +96,31 @@ func TestAShortColdStartHasItsRatesButDecidesNothing(t *testing.T) {
 func TestOnlyUndecidedLoadsAreRepeatedAndAllTheirRoundsCount(t *testing.T) {
 	steady, unlucky, noisy := []float64{100, 100, 100, 100}, []float64{90, 112, 92, 110}, []float64{70, 150, 75, 160}
 	attempts := map[string][][]float64{"equal": {steady}, "unlucky": {unlucky, steady}, "noisy": {noisy, steady, steady},
-		"slower": {{112, 112, 112, 112}}, coldStartLabel: {steady}}
-	p := pairing{repeats: 2, starts: 1, loads: []pairedLoad{{label: "equal"}, {label: "unlucky"}, {label: "noisy"}, {label: "slower"}}}
+		coldStartLabel: {steady}}
+	p := pairing{repeats: 2, starts: 1, loads: []pairedLoad{{label: "equal"}, {label: "unlucky"}, {label: "noisy"}}}
 	figures := p.measureUntilClear(func(p pairing) []comparedFigure {
 		loads := mapped(p.loads, func(load pairedLoad) string { return load.label })
 		return mapped(append(loads, slices.Repeat([]string{coldStartLabel}, p.starts)...), func(load string) comparedFigure {
 			require.NotEmpty(t, attempts[load], "a needless attempt at %s", load)
 			own := attempts[load][0]
 			attempts[load] = attempts[load][1:]
-			return comparedFigure{name: load + ": CPU time", limit: cpuLimit, own: own, other: steady}
+			return comparedFigure{load: load, limit: cpuLimit, own: own, other: steady}
 		})
 	})
-	require.Equal(t, []outcome{passes, passes, undecided, worse, passes}, mapped(figures, comparedFigure.outcome))
-	require.Equal(t, []int{4, 8, 12, 4, 4}, mapped(figures, func(f comparedFigure) int { return len(f.own) }))
+	require.Equal(t, []outcome{passes, passes, undecided, passes}, mapped(figures, comparedFigure.outcome))
+	require.Equal(t, []int{4, 8, 12, 4}, mapped(figures, func(f comparedFigure) int { return len(f.own) }))
+}
+
+func TestAWorseFigureIsNotDilutedByRepeatsOfItsLoad(t *testing.T) {
+	steady := []float64{100, 100, 100, 100}
+	cpu, latency := []float64{109, 109, 109, 109}, []float64{70, 150, 75, 160}
+	p := pairing{repeats: 2, loads: []pairedLoad{{label: "put"}}}
+	figures := p.measureUntilClear(func(pairing) []comparedFigure {
+		defer func() { cpu, latency = steady, steady }()
+		return []comparedFigure{{load: "put", name: "CPU time", limit: cpuLimit, own: cpu, other: steady},
+			{load: "put", name: "latency", limit: timeLimit, own: latency, other: steady}}
+	})
+	require.Equal(t, worse, gravest(figures))
 }
 
 func TestTheVerdictComparesEachVariantWithBothClustersOfTheOtherBuild(t *testing.T) {
@@ -117,9 +129,9 @@ func TestTheVerdictComparesEachVariantWithBothClustersOfTheOtherBuild(t *testing
 		return cost{usage: usage{1, map[string]float64{"raft": 1000 * n}}, latencies: []float64{10 * n}}
 	})
 	require.Equal(t, []comparedFigure{
-		{"put: CPU time", "this -Da", cpuLimit, []float64{3}, []float64{1}, []float64{2}, false},
-		{"put: mean latency", "this -Da", timeLimit, []float64{30}, []float64{10}, []float64{20}, false},
-		{"put: CPU time", "this -Db", cpuLimit, []float64{4}, []float64{1}, []float64{2}, false},
-		{"put: mean latency", "this -Db", timeLimit, []float64{40}, []float64{10}, []float64{20}, false},
+		{"put", "CPU time", "this -Da", cpuLimit, []float64{3}, []float64{1}, []float64{2}, false},
+		{"put", "mean latency", "this -Da", timeLimit, []float64{30}, []float64{10}, []float64{20}, false},
+		{"put", "CPU time", "this -Db", cpuLimit, []float64{4}, []float64{1}, []float64{2}, false},
+		{"put", "mean latency", "this -Db", timeLimit, []float64{40}, []float64{10}, []float64{20}, false},
 	}, p.figuresOfRequests(contestants("old", p.equal, "new", p.variants), [][][]cost{{round}}))
 }

@@ -43,7 +43,7 @@ func (p pairing) compareColdStarts() (figures []comparedFigure) {
 		for _, parts := range []int{1, coldStartParts} {
 			seconds := func(start coldStart) float64 { return sumOf(start.parts[:parts]) }
 			figures = append(figures, comparedFigure{
-				name:    fmt.Sprintf("%s: time for the first %s puts", coldStartLabel, thousands(float64(parts*p.puts))),
+				load: coldStartLabel, name: fmt.Sprintf("time for the first %s puts", thousands(float64(parts*p.puts))),
 				cluster: all[i].name(), limit: timeLimit, own: mapped(results[i], seconds), other: mapped(results[0], seconds),
 				unequal: all[i].lacksCache != all[0].lacksCache})
 		}

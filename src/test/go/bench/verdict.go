@@ -29,9 +29,9 @@ const (
 
 // A comparedFigure is one of which less is better, as each round has measured it.
 type comparedFigure struct {
-	name, cluster string
-	limit         float64
-	own, other    []float64
+	load, name, cluster string
+	limit               float64
+	own, other          []float64
 	// again is from a second cluster of the other build; nil without one. A cluster can be slower than an equal one for
 	// its whole life, which its rounds do not show.
 	again []float64
@@ -80,8 +80,7 @@ func (f comparedFigure) outcome() outcome {
 	}
 }
 
-// needsMoreRounds is false for a trial of one round, and if more rounds cannot help. A worse figure stays worse, because new
-// clusters may lack the state that caused it.
+// needsMoreRounds is false for a trial of one round, and if more rounds cannot help.
 func (f comparedFigure) needsMoreRounds() bool {
 	return f.outcome() == undecided && !f.unequal && len(f.own) > 1
 }
@@ -104,7 +103,7 @@ func exitWithVerdict(figures []comparedFigure) {
 		} else if math.IsInf(noise, 0) {
 			shown = "unknown"
 		}
-		return []string{f.name, f.cluster, decimals(ratio, 3), shown, decimals(1+f.limit, 2), f.outcome().String()}
+		return []string{f.load + ": " + f.name, f.cluster, decimals(ratio, 3), shown, decimals(1+f.limit, 2), f.outcome().String()}
 	}))
 	all := gravest(figures)
 	fmt.Printf("\nVerdict: %s.\n", all)
