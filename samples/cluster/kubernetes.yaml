@@ -1,4 +1,4 @@
-# The shop on Kubernetes (docs/guides/pekko-kubernetes.md). Its settings are in src/main/resources/kubernetes.conf.
+# The shop on Kubernetes (docs/guides/pekko-cluster.md). Its settings are in src/main/resources/kubernetes.conf.
 #
 #   kubectl create secret generic shop --from-literal=peer-secret="$(openssl rand -hex 32)"
 #   kubectl apply -f samples/cluster/kubernetes.yaml

@@ -18,7 +18,7 @@ import (
 )
 
 // A life is one run of ops/bench --age: a cluster and two Java applications that go through equal ages.
-// docs/internals/benchmarks.md has the method.
+// README.md has the method.
 type life struct {
 	root, jdk, directory string
 	scale                float64

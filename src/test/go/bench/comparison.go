@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// A comparison is one run of ops/bench without a mode. docs/internals/benchmarks.md has the method.
+// A comparison is one run of ops/bench without a mode. README.md has the method.
 //
 //  1. Each system starts, and runs each load once, so that these figures show its first minute.
 //  2. Both get their keys, and load in turn, so that the JVM compiles its code.

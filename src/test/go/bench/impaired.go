@@ -96,7 +96,7 @@ func (o *options) systemOf(store string) system {
 	return system{"Sampo", o.sampo}
 }
 
-// impaired measures what real clients notice of a series of faults. docs/internals/benchmarks.md has the method.
+// impaired measures what real clients notice of a series of faults. README.md has the method.
 func impaired(arguments []string) {
 	o := parseImpaired(arguments)
 	if o.printOnly != "" {

@@ -32,7 +32,7 @@ const usageText = `Compares Sampo with etcd under the same loads, in turn, and p
   --only TEXT      run only the loads whose names contain TEXT, and fill N keys only if TEXT is "keys"
   --quick          --rounds 1 --seconds 2 --warm 0 --keys 100000, for testing this program
 
-docs/internals/benchmarks.md has the methods.
+src/test/go/bench/README.md has the methods.
 
 SAMPO_BENCH_DATA   directory for the data (default data/bench)
 SAMPO_JAVA_OPTS    more options for the members

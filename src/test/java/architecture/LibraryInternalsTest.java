@@ -24,8 +24,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.platform.commons.annotation.Testable;
 import org.junit.platform.commons.support.HierarchyTraversalMode;
 
-/// Each use of a library's internals is in the table of `docs/internals/upgrades.md`, with a test
-/// of the gate. Classes are found by their simple names, in `src` and in the sources of modules.
+/// Each use of a library's internals is in the table of `library-internals.md`, with a test of the
+/// gate. Classes are found by their simple names, in `src` and in the sources of modules.
 final class LibraryInternalsTest {
 
   private static final Pattern NAME = Pattern.compile("`(?:\\w+\\.)*([A-Z]\\w+)`");
@@ -50,7 +50,7 @@ final class LibraryInternalsTest {
 
   @BeforeAll
   static void read() throws IOException {
-    Files.readAllLines(Path.of("docs/internals/upgrades.md")).stream()
+    Files.readAllLines(Path.of("src/test/java/architecture/library-internals.md")).stream()
         .dropWhile(line -> !line.startsWith("|---"))
         .skip(1)
         .takeWhile(line -> line.startsWith("|"))

@@ -36,7 +36,9 @@ final class ManualTest {
     var pages =
         Stream.concat(
                 list(Path.of(".")),
-                Stream.of("docs", "ops", "samples").map(Path::of).flatMap(ManualTest::files))
+                Stream.of("docs", "ops", "samples", "src/test/go", "src/test/java")
+                    .map(Path::of)
+                    .flatMap(ManualTest::files))
             .filter(ManualTest::isPage)
             .toList();
     assertThat(pages).contains(Path.of("README.md"), DOCS.resolve("README.md"));
@@ -60,11 +62,21 @@ final class ManualTest {
   void thePagesAndSectionsThatReleasedMessagesNameStay() {
     var released =
         """
-        docs/guides/disasters.md
-        docs/guides/security.md
+        docs/guides/disasters.md, "All data are lost"
+        docs/guides/disasters.md, "Most members are lost"
+        docs/guides/disasters.md, "There are two histories"
+        docs/guides/init.md, "A machine with another member"
+        docs/guides/init.md, "Without systemd"
+        docs/guides/java.md
+        docs/guides/kubernetes.md, "Moving from Bitnami's chart"
+        docs/guides/maintenance.md
+        docs/guides/restoring.md, "From a data directory"
+        docs/guides/security.md, "Text in the secret file"
         docs/operations.md, "The peer port"
         docs/operations.md, "When a member has lost its data"
         docs/operations.md, "When a member is corrupt"
+        docs/operations.md, "When files are missing"
+        docs/reference/startup.md, "Why a member waits"
         docs/start/moving.md
         """;
     assertThat(brokenNames(released)).isEmpty();
@@ -76,6 +88,13 @@ final class ManualTest {
     var listed = LINK.matcher(read(index)).results().map(link -> DOCS.resolve(link.group(1)));
     assertThat(files(DOCS).filter(ManualTest::isPage).filter(page -> !page.equals(index)))
         .isSubsetOf(listed.toList());
+  }
+
+  /// Words are counted as by `wc -w`. CONTRIBUTING.md says where details belong instead.
+  @Test
+  void theManualStaysShort() {
+    var pages = files(DOCS).filter(ManualTest::isPage).map(ManualTest::read);
+    assertThat(pages.mapToInt(page -> page.split("\\s+", 0).length).sum()).isBetween(1, 50_000);
   }
 
   @Test

@@ -9,8 +9,10 @@ import java.util.regex.Pattern;
 /// @param introduction the paragraph before it
 record Block(String page, String title, int number, String introduction, String text) {
 
-  private static final Pattern PLACE =
-      Pattern.compile("[Oo]n (each machine|machines? \\d(?:(?:, | and )\\d)*):$");
+  /// The words that name machines, as a regular expression with one group.
+  static final String MACHINES = "(each machine|machines? \\d(?:(?:, | and )\\d)*)";
+
+  private static final Pattern PLACE = Pattern.compile("[Oo]n " + MACHINES + ":$");
 
   /// The machines that the introduction names; none for the administrator's shell.
   List<Integer> machines() {

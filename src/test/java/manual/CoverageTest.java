@@ -2,6 +2,7 @@ package manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 
 import java.util.List;
 import java.util.stream.Stream;
@@ -18,7 +19,7 @@ final class CoverageTest {
             .flatMap(procedure -> procedure.blocks().stream())
             .toList();
     var blocks =
-        Stream.of("production", "init", "maintenance", "members", "standby", "disasters")
+        Stream.of("production", "init", "maintenance", "members", "disasters")
             .flatMap(name -> new Page(name).blocks().stream());
     assertThat(blocks.filter(block -> !used.contains(block)))
         .as("blocks that no procedure in src/test/java/manual runs")
@@ -61,5 +62,29 @@ final class CoverageTest {
     assertThat(blocks)
         .map(Block::machines)
         .containsExactly(List.of(2, 3), List.of(), List.of(1, 2, 3));
+  }
+
+  @Test
+  void aLinkToASharedStepStandsForItsBlock() {
+    String page =
+        """
+        ## A shared step
+        ```
+        stop
+        ```
+        ## Recipe
+        1. [Stop them](#a-shared-step) on machines 2 and 3, the lost ones.
+        2. See [this](#recipe). On machine 1:
+           ```
+           start
+           ```
+        3. [Stop them](#a-shared-step) on each machine.
+        """;
+    assertThat(new Page("page").blocksOf(page.lines().toList()))
+        .map(Block::title, Block::number, Block::text, Block::machines)
+        .containsExactly(
+            tuple("Recipe", 1, "stop\n", List.of(2, 3)),
+            tuple("Recipe", 2, "start\n", List.of(1)),
+            tuple("Recipe", 3, "stop\n", List.of(1, 2, 3)));
   }
 }

@@ -11,7 +11,7 @@ final class Disasters {
   static final Page PAGE = new Page("disasters");
   private static final Recipe ONE = PAGE.section("One member is lost");
   static final Recipe MOST = PAGE.section("Most members are lost");
-  private static final Recipe UNDO = PAGE.section("The data are wrong");
+  private static final Recipe UNDO = PAGE.section("Undo");
   private static final Recipe HISTORIES = PAGE.section("There are two histories");
   private static final Recipe PASSWORD = PAGE.section("The root password is lost");
   private static final List<Integer> MAJORITY = List.of(2, 3);

@@ -7,7 +7,7 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The procedures of `members.md`.
+/// The procedures of `members.md` for voters. [Standby] has the others.
 final class Membership {
 
   private static final Page PAGE = new Page("members");

@@ -6,8 +6,7 @@ import static manual.Site.FIRST_MACHINES;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// The procedures of `disasters.md` and `restoring.md` in which the cluster comes back from
-/// backups.
+/// The procedures of `disasters.md` in which the cluster comes back from backups.
 final class Restores {
 
   private static final Recipe BEFORE = PAGE.section("Before you begin");
@@ -15,7 +14,7 @@ final class Restores {
   private static final Recipe FILE = PAGE.section("Only a backup file is left");
   private static final Recipe ADDRESSES = PAGE.section("The addresses are lost too", 1, 2);
   private static final Recipe STATE = PAGE.section("Restoring another state", 1, 2, 3, 4, 5);
-  private static final Recipe BY_COMMAND = new Page("restoring").section("Restoring a file");
+  private static final Recipe BY_COMMAND = PAGE.section("Restoring by command");
 
   static final List<Procedure> PROCEDURES =
       List.of(

@@ -5,11 +5,11 @@ import static manual.Site.FIRST_MACHINES;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/// The procedures of `standby.md`.
+/// The procedures of `members.md` for a standby.
 final class Standby {
 
-  private static final Page PAGE = new Page("standby");
-  private static final Recipe ADD = PAGE.section("Adding the standby");
+  private static final Page PAGE = new Page("members");
+  private static final Recipe ADD = PAGE.section("A standby at a second site");
   private static final Recipe SWITCH = PAGE.section("A planned switchover");
   private static final Recipe LOST = PAGE.section("The first site is lost");
   private static final Recipe RETURN = PAGE.section("The old machines return", 1, 2);

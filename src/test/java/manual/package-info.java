@@ -7,5 +7,6 @@
 /// order of them.
 ///
 /// A block runs in the administrator's shell, unless the text before it ends with "On machine 1:",
-/// "On machines 2 and 3:" or "On each machine:".
+/// "On machines 2 and 3:" or "On each machine:". Blocks with `kubectl` or `helm` do not run, and
+/// neither does output, whose language is `text`. [Page] says how recipes share a step.
 package manual;

@@ -14,7 +14,7 @@ import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.wire.JournalSerializer;
 
 /// The cost of one lone request to three members. With few requests nothing is batched, so a new
-/// message would add to the CPU time of every request. docs/internals/benchmarks.md explains the
+/// message would add to the CPU time of every request. src/test/go/bench/README.md explains the
 /// counts; `ops/bench --counts` has those that only processes show.
 final class RequestBudgetsTest {
 

@@ -14,7 +14,7 @@ import java.util.Random;
 import java.util.stream.Stream;
 import process.fixture.Member;
 
-/// Makes running members reopen their stores (docs/internals/leveldb.md), kills them meanwhile, and
+/// Makes running members reopen their stores, kills them meanwhile, and
 /// counts both. Without this class, a member would need gigabytes of writes for one reopening.
 ///
 /// 1. It gives the store's `LOG` a size above the limit. LevelDB in Java has none, and gets one.

@@ -1,5 +1,5 @@
 /// The decision how a member starts: it resumes, joins, bootstraps, restores, continues, or waits
-/// with a reason. docs/reference/startup.md has it as a table.
+/// with a reason.
 ///
 /// - [Evidence] is the input: the operator's [StartupFlags], the member's [Disk], the [Standing] of
 ///   each known member, and the [Backups] in its location.

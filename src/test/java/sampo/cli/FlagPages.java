@@ -6,9 +6,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.stream.Stream;
-import picocli.CommandLine.Help;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -17,7 +15,7 @@ import sampo.config.InvalidSettings;
 import sampo.config.flags.Configuration;
 import sampo.config.flags.UnsupportedFlags;
 
-/// The references of flags, from picocli's model of the commands.
+/// The reference of a member's flags, from picocli's model of the commands.
 final class FlagPages {
   private final CommandSpec program;
 
@@ -67,44 +65,6 @@ final class FlagPages {
       response = rejected.getMessage() + ". The member does not start";
     }
     return Markdown.prose(List.of(response.substring(flag.length())));
-  }
-
-  String ofCommands() {
-    var page =
-        new Markdown(
-            """
-            # Commands and their flags
-
-            Every client command also takes the flags of [`sampo options`](#sampo-options). [The
-            `sampo` command](commands.md) describes input, output and exit codes, and [Flags of a
-            member](flags.md) the command `sampo server`.
-            """);
-    HelpText.groups(program)
-        .forEach((title, commands) -> {
-          page.block("## " + title);
-          commands.stream()
-              .filter(command -> !Set.of("server", "help").contains(command.name()))
-              .forEach(command -> describe(command, page));
-        });
-    return page.toString();
-  }
-
-  private static void describe(CommandSpec command, Markdown page) {
-    var subcommands = HelpText.subcommands(command);
-    page.block("### " + command.qualifiedName());
-    if (subcommands.isEmpty()) {
-      var help = new Help(command, Help.defaultColorScheme(Help.Ansi.OFF));
-      page.block(Markdown.code(HelpText.shortSynopsis(help).strip().replaceAll("\\s+", " ")));
-    }
-    var description = String.join("\n", command.usageMessage().description());
-    boolean hasLayout = description.contains("\n ");
-    page.block(
-        hasLayout ? "```\n" + description + "\n```" : Markdown.prose(HelpText.paragraphs(command)));
-    var arguments =
-        Stream.<ArgSpec>concat(
-            command.positionalParameters().stream(), HelpText.ownOptions(command).stream());
-    page.table(List.of("argument", "meaning"), rows(arguments));
-    subcommands.forEach(each -> describe(each, page));
   }
 
   private static List<List<String>> rows(Stream<? extends ArgSpec> arguments) {

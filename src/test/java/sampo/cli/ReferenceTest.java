@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/// The references of flags and settings are what the code generates today.
+/// The reference of flags is what the code generates today.
 final class ReferenceTest {
   private static final String REWRITE =
       "mvn -q -Dfast -Dtest=ReferenceTest -Dreference.rewrite test";
@@ -18,16 +18,6 @@ final class ReferenceTest {
   @Test
   void theFlagsOfAMemberAreCurrent() throws IOException {
     requireCurrent("flags.md", flags.ofMember());
-  }
-
-  @Test
-  void theFlagsOfTheCommandsAreCurrent() throws IOException {
-    requireCurrent("command-flags.md", flags.ofCommands());
-  }
-
-  @Test
-  void theSettingsAreCurrent() throws IOException {
-    requireCurrent("settings.md", new SettingsPage().text());
   }
 
   private static void requireCurrent(String name, String text) throws IOException {

@@ -1,5 +1,5 @@
-/// The blocking client of all commands and tools, for Sampo and etcd. It starts faster than
-/// `SampoClient`, because it needs no actor system.
+/// The blocking client of all commands and tools, for Sampo and etcd. It is separate from
+/// `SampoClient`, because the commands promise etcdctl's failover and their own error texts.
 ///
 /// | type | what it does |
 /// |---|---|

@@ -18,7 +18,7 @@ import sampo.backup.destination.Location;
 import sampo.raft.Lineage;
 import sampo.state.mvcc.StoreTail.Position;
 
-/// The rules of docs/reference/backups.md at their boundaries, on file names alone. Backup `n` is
+/// The rules of the retention at their boundaries, on file names alone. Backup `n` is
 /// at index `10 * n`, and the segments `n-` and `n+` lead from it to the next one.
 final class RetentionTest {
 

@@ -243,7 +243,8 @@ abstract class StateStoreRules {
 
   @Test
   void theValueInTheDocumentationIsReadable() {
-    get(application.client.put(PREFIX + "a", StoreApplication.documented("reference", "text")));
+    var documented = StoreApplication.documented("docs/internals/data-files.md", "text");
+    get(application.client.put(PREFIX + "a", documented));
     assertThatThrownBy(() -> application.read("a"))
         .hasMessageContaining("serializer 31 cannot read the state of a with the manifest");
     upsert("a", 8, "next");

@@ -63,13 +63,13 @@ final class StoreApplication implements AutoCloseable {
   }
 
   private static Config documented() {
-    return ConfigFactory.parseString(documented("guides", "hocon"));
+    return ConfigFactory.parseString(documented("docs/guides/persistence.md", "hocon"));
   }
 
-  /// The last block of a language in a part of the manual.
-  static String documented(String part, String language) {
+  /// The last block of a language in a page of the manual.
+  static String documented(String path, String language) {
     try {
-      var page = Files.readString(Path.of("docs", part, "persistence.md"));
+      var page = Files.readString(Path.of(path));
       int first = page.indexOf('\n', page.lastIndexOf("```" + language)) + 1;
       return page.substring(first, page.indexOf("\n```", first));
     } catch (IOException missing) {
