@@ -47,6 +47,11 @@ func withoutLastLine(commands string) string {
 	return commands[:strings.LastIndex(strings.TrimSpace(commands), "\n")+1]
 }
 
+// The move by backup goes from etcd to Sampo and back, while etcd's Go client and kube-apiserver write and watch. The test logs
+// the longest pause of writes. It stands in for ssh and systemctl, so that time includes no network. To measure it:
+//
+//	ops/sampo version && ops/dev/aot
+//	go -C src/test/go/bench test -count=1 -v -run TestAMove . -moved-keys=20000
 func TestAMoveThereAndBackLosesNoWriteEventOrLock(t *testing.T) {
 	install := exec.Command(members.Program(t, "dev/test-clients"))
 	install.Env = append(os.Environ(), "SAMPO_CLIENTS="+apiServer)

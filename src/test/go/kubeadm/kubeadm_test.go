@@ -1,6 +1,12 @@
 // Package kubeadm follows docs/start/kubeadm.md with the real kubeadm, kubelet and containerd, while a client writes to an API
 // server. After each step every node must run the expected store, and have every acknowledged write. src/test/sh/kubernetes builds
 // the images and runs it. src/test/resources/kubeadm-node has stand-ins for ssh, systemctl and crictl.
+//
+// The images are built from the programs, not pulled, and the next version of Sampo is the same image with another tag. The
+// clusters have no add-ons, their controllers hold no elections, and kubeadm ignores its checks of the kernel and the hardware.
+//
+// With -test.short, as in "ops/test --stage kubernetes", the test only creates a cluster, upgrades Sampo, and adds and
+// resets a node. A release runs all steps.
 package kubeadm
 
 import (

@@ -1,5 +1,11 @@
 // Package kubernetes installs the Helm chart on a real node, and operates it while a client writes. After each step
 // all pods must have one cluster id and every acknowledged write. src/test/sh/kubernetes starts the node and runs it.
+//
+// The control plane of that node keeps its state in Sampo too. There is only one node, and its network plugin does not enforce
+// the chart's NetworkPolicy. The upgrade from the released chart uses the current image.
+//
+// With -test.short, as in "ops/test --stage kubernetes", the test only installs the chart and deletes a volume. A release runs
+// all steps.
 package kubernetes
 
 import (

@@ -24,6 +24,8 @@ import sampo.util.time.Time;
 
 /// Members and clients read clocks, sleep and set timers only through the [Time] that they receive.
 /// The timers of an actor are no exception to list: tests and the simulator already control them.
+///
+/// The rule does not see the timeouts of blocking calls, such as `Future.get`.
 final class TimeRulesTest {
 
   private static final Path EXCEPTIONS = Path.of("src/test/resources/time-exceptions.txt");

@@ -37,6 +37,9 @@ import process.fixture.ReleasedJar;
 ///
 /// `-Dreleased.tests=REGEX` selects classes by a part of their names. After a failure, the
 /// directory that its message names has the sources and the output.
+///
+/// Tests of the release that are skipped are only printed: the summary of `ops/test` does not list
+/// them.
 @Tag("process")
 @Tag("long")
 final class ReleasedTestsTest {

@@ -13,6 +13,11 @@
 /// - `process.UpgradeTest` replaces the members of each release under load
 /// - `ops/build/PublicClasses.java` compares the public classes
 ///
+/// The gate checks the names, the outputs, and most data of the last release. `ops/test --all` adds
+/// the other data, and the upgrade from the last release and back. The tests with the tag `long`,
+/// which `--release` adds, upgrade each release, mix clients, and run the tests of the last
+/// release. A test that must build a release is skipped in a clone without its commit.
+///
 /// To add a release, here 0.7.0 with the number 7, do this right after `ops/release`
 /// (`docs/internals/releasing.md`), while the tests still compile against its classes:
 ///

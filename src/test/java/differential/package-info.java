@@ -15,6 +15,9 @@
 /// 6. If there is none, the step is reported as a disagreement, and the test fails.
 /// 7. The script receives the expected answer and generates the next step.
 ///
+/// `ops/test -Dtest=AllServicesTest` is the long run, and `-Ddifferential.seed=N` gives other
+/// requests. The comment of each test names the property for its length.
+///
 /// Where a thing is found:
 /// - the tests: [DifferentialTest] (KV), [ServicesTest] (the other services),
 ///   [DifferentialClusterTest] (KV with three members), [MembersTest] (changes of the members),

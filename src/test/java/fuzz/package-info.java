@@ -4,6 +4,9 @@
 /// - `Fuzz`: the entry for Jazzer, which searches for inputs that break a rule (`ops/fuzz`)
 /// - `CorpusTest`: the inputs that once did, below `src/test/resources/fuzz`
 /// - `CostTest`: the cost of an input grows no faster than its length
+///
+/// The gate only replays the stored inputs. `ops/fuzz --minutes 10 [--target JSON]` searches for
+/// new ones, guided by coverage.
 @NullMarked
 package fuzz;
 

@@ -42,6 +42,8 @@ import sampo.etcd.etcdserverpb.WatchGrpc;
 /// Compares the HTTP side of Sampo with that of a real etcd 3.4: the JSON of the gateway, and the
 /// names, types, labels and bucket bounds of metrics. This class finds JSON or a metric that
 /// differs from etcd's.
+///
+/// The names of metrics that later releases of etcd have added are not compared with a real etcd.
 @Tag("process")
 @Tag("slow")
 final class HttpBesideEtcdTest {

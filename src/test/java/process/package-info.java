@@ -21,6 +21,19 @@
 /// - the leases of a Pekko cluster: [SingletonLeaseTest]
 /// - leases through all clients: [LeaseTest]
 /// - clusters, clients and load for all of these: [process.fixture]
+///
+/// Starting a member costs CPU time, and `ops/test` keeps two cores busy most of the time. A test
+/// therefore becomes faster by doing less:
+///
+/// - Add it to a class that has a cluster, use `Cluster.shared()`, or run the member in the test's
+///   JVM (`sampo.fixture`).
+/// - Send only enough requests and data to reach the limit under test, and lower that limit with a
+///   setting.
+/// - Give members whose users log in often `--bcrypt-cost=4`.
+/// - Test a time limit in virtual time, as `simulation.FailoverTimeTest` does, and a process only
+///   by what it does or logs.
+/// - Give rarer cases the tag `long`. After a change of their feature, run them by the name of
+///   their class.
 @NullMarked
 package process;
 

@@ -21,6 +21,20 @@ import org.slf4j.MDC;
 ///
 /// A [LifeClient] writes, reads and watches all the time, and [LifeChecker] observes every response
 /// and every decision.
+///
+/// The rules of the startup are the shipped code. Their surroundings are modelled, and a model must
+/// change with its original:
+///
+/// - `LifeStartup` with `MemberStartup`, `PeerSurvey` and `LocalMachine`
+/// - `LifeHost` with `SampoNode` and `DirectoryOwner`
+/// - `LifeMember` with the wiring of the actors, `ForcedCluster`, and the transfer of a store
+/// - `LifeShell` with the systemd unit, and `LifeDoctor` with the members' reports
+/// - `LifeLocation` with the files in `--backup-dir`, and the choice among them
+///
+/// A printed command may give writes up, so a passing life does not show that the command was the
+/// best way out. Lives have no leases, checkers of Raft, older releases, StatefulSets, changed
+/// addresses, wrong clocks, corrupt files or restores to a time, and too few elections to fill a
+/// `Lineage`.
 final class Life implements Run {
 
   static final long SECOND = 1_000_000_000;

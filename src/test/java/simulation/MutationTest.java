@@ -33,7 +33,7 @@ import simulation.Mutant.Finding;
 ///
 /// All mutations run in the background from the beginning, one on each processor. The tests wait
 /// for their results. `-Dmutation.record=true` stores the seeds that have found a mutation in
-/// [KnownSeeds].
+/// [KnownSeeds], with which the next search begins. `-Dmutation=REGEX` selects mutations.
 @Tag("slow")
 @Tag("seeds")
 final class MutationTest {

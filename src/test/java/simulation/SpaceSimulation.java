@@ -33,6 +33,10 @@ import sampo.state.mvcc.read.Resource;
 ///    then get the room that they have with release 0.5.0.
 ///
 /// [SpaceCompactions], [SpaceWatcher], [SpaceWrites] and [SpaceForwards] check the rules.
+///
+/// Some violations are *excused*, so they do not fail the run, and `SpaceSimulationTest` fails if
+/// excuses become common. The journal's disk space, the limit of the index, and the merging of the
+/// archive's files are not simulated.
 final class SpaceSimulation extends Simulation {
 
   /// The prefix of the runaways and of the steady keys before them. It is beside the modest one.

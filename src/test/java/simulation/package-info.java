@@ -34,5 +34,15 @@
 /// - tests of the checks: [simulation.MutationTest] compiles known bugs into the shipped classes
 ///   ([simulation.Mutant]) and expects that some seed finds them; [simulation.UnitMutationTest]
 ///   does the same for bugs that a unit test must find
+///
+/// The gate runs 20 seeds, `ops/test --all` 500, and a release 5,000; the other workloads get a
+/// share of that. `ops/simulate --seeds 10000 --focus LEASES` runs more, and prints the command
+/// that reproduces a failure. `--climate` makes one kind of fault frequent.
+///
+/// To find further bugs that no test notices, run [PIT](https://pitest.org) by hand on a class and
+/// its unit tests, without the tags `process`, `slow`, `long` and `seeds`. Use the mutators
+/// `REMOVE_CONDITIONALS`, `CONDITIONALS_BOUNDARY`, `VOID_METHOD_CALLS` and
+/// `EXPERIMENTAL_MEMBER_VARIABLE`, and a heap of 900 MB: a smaller one kills mutants falsely. Each
+/// survivor that could lose a write, serve a stale read or break a lease gets a test.
 @org.jspecify.annotations.NullMarked
 package simulation;

@@ -30,6 +30,10 @@ import torture.ask.Applications;
 /// 3. slow links;
 /// 4. a kill;
 /// 5. a restore of all members from a backup, which every second time raises the revision.
+///
+/// A run fails if there are too many owners, if a write is lost or applied twice, or if the
+/// applications and their caches have not recovered in time. Owners and writes are not checked for
+/// calls that overlap a restore, which takes writes back.
 final class ClientRuns implements Nemesis.Clients {
 
   private static final Duration FAULT = Duration.ofSeconds(3);

@@ -15,6 +15,10 @@ import torture.ask.Services;
 /// 3. The member that leads is cut off from the others, and in every second round from the clients.
 /// 4. A holder is suspended while all members are killed, and the store is compacted.
 /// 5. The leader is killed with the lock.
+///
+/// The run fails if a former owner's write passes the fencing, if an owner is not told of its loss,
+/// if a cache differs from the store at its revision, or if a key or a thread stays after
+/// `close()`.
 final class CoordinationRun {
 
   private static final Duration PARTITION = Duration.ofSeconds(4);

@@ -14,7 +14,9 @@ import org.jspecify.annotations.Nullable;
 import process.fixture.FaultyDisk;
 import process.fixture.Member;
 
-/// Cuts the power of members.
+/// Cuts the power of members. SIGKILL alone keeps the page cache, so it cannot show a missing sync.
+/// Here each member has a file system of its own on a loop device, which is shut down without a
+/// flush.
 ///
 /// 1. It brings a member into the phase that the cut aims at, and waits for a moment in it.
 /// 2. In half of the cuts, random ranges of files reach the disks, although they were not synced.
@@ -24,6 +26,8 @@ import process.fixture.Member;
 /// 5. It mounts the disks again, and starts the members.
 ///
 /// All that was written to a loop device stays, so no cut tears a sector or empties a disk's cache.
+/// So the cuts say nothing about disks that lose or reorder their cache. ext4 and XFS also hide
+/// most missing syncs of a directory; `sampo.storage.SystemCallsTest` checks those of LevelDB.
 final class PowerCuts {
 
   /// The longest wait for the beginning of a phase.

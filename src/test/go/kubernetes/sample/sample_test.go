@@ -4,6 +4,9 @@
 //   - Every pod increments every counter and reaches the singleton, and no increment was lost or repeated.
 //   - All pods are one Pekko cluster, and no other has formed meanwhile.
 //   - Only the containers that the step has harmed were restarted, and only such nodes were downed.
+//
+// The test has no partitions. With -test.short, as in "ops/test --stage kubernetes", it has only the first startup and the
+// rollout. A release runs all steps.
 package sample
 
 import (

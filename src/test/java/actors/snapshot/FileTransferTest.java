@@ -41,6 +41,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import sampo.raft.MemberId;
 
 /// [FileTransfer] between members with real files. Only the network is simulated.
+/// `-Dtransfer.seeds=N` runs more seeds.
 @Tag("slow")
 final class FileTransferTest {
 

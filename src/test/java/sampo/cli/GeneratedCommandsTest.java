@@ -17,6 +17,7 @@ import process.fixture.Processes;
 /// whose effect differs from etcdctl's.
 ///
 /// `-Dprocess.newest-etcdctl` names the etcdctl; `ops/test --all` builds it.
+/// `-Dcommands.seeds=N` runs more seeds, and so does `ops/fuzz --target COMMANDS`.
 @Tag("process")
 @Tag("slow")
 final class GeneratedCommandsTest {
