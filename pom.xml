@@ -134,6 +134,7 @@
     <nullaway.version>0.14.4</nullaway.version>
     <asm.version>9.11.1</asm.version>
     <japicmp.version>1.1.0</japicmp.version>
+    <!-- another version may reformat all sources: upgrade it in a commit of its own -->
     <googlejavaformat.version>2.0.0</googlejavaformat.version>
     <!-- the compiler fails on warnings, so a check that warns is a check that holds -->
     <errorprone.checks>-Xep:RemoveUnusedImports:WARN -Xep:WildcardImport:WARN -Xep:PackageLocation:WARN -Xep:ReturnsNullCollection:WARN -Xep:PatternMatchingInstanceof:WARN -Xep:StatementSwitchToExpressionSwitch:WARN -Xep:ClassName:WARN -Xep:NonFinalStaticField:WARN -Xep:ArrayRecordComponent:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:MissingSummary:OFF -Xep:NonApiType:OFF -Xep:EnumOrdinal:OFF -Xep:StringConcatToTextBlock:OFF -Xep:ReferenceEquality:OFF -Xep:IdentityHashMapUsage:OFF -Xep:JavaLangClash:OFF -Xep:InlineFormatString:OFF -Xep:ClassInitializationDeadlock:OFF</errorprone.checks>

@@ -10,6 +10,10 @@ import java.util.stream.Stream;
 
 /// The builds of a release: the jars, twice, and the packages and the chart.
 ///
+/// The tag gives the same jars again with the same JDK and Maven, the options of `buildJars`, and
+/// `umask 022`. The packages and the chart are not reproducible: they have time stamps, and the
+/// packages have AOT caches. The packages are for the architecture of the machine.
+///
 /// @param progress receives the name of each step before it begins
 record Artifacts(Version version, Consumer<String> progress) implements Release.Build {
 

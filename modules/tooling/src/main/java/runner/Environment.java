@@ -12,6 +12,8 @@ import java.util.stream.Stream;
 /// Commands download libraries, so they keep all that may lead to a proxy or a mirror. They lose
 /// what would configure the programs under test. The JVMs of JUnit get only the variables of a
 /// short list, with those of Maven, which builds the releases. `ops/test` sets the locale.
+///
+/// A plain `mvn test` does none of this: its tests have the user's `PATH` and variables.
 final class Environment {
 
   private static final Pattern FOR_PROGRAMS_UNDER_TEST =

@@ -24,6 +24,8 @@ import java.util.TreeMap;
 /// was found with. In a release, all files are inputs of every stage. No result is kept if one of
 /// its inputs has changed during the run. Results are apart from the logs, so that a run of a
 /// single test, in search of a fault, does not delete them.
+///
+/// Installed programs are not compared: after you upgrade one, run its stage without `--continue`.
 final class FinishedStages {
 
   private final Path checkout;

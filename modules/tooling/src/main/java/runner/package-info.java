@@ -8,4 +8,14 @@
 ///
 /// `ops/test` starts the program from its sources before anything is built, so it uses only the
 /// JDK. `ResultListener`, a fixture in the client's module, reports from the JVMs of the tests.
+///
+/// A run has these limits:
+///
+/// - Within a stage, a failure in one Maven module leaves out the tests of the later modules.
+/// - `-Dtest=A,B` ignores a name that matches no class, as long as another one matches.
+/// - A test that hangs fails a stage of the gate after an hour. In the other stages, only its own
+///   timeout ends it.
+/// - Single tests that Go skips are noticed only with `--release`.
+/// - A failed test keeps its files, so only a whole run that passes shows that no test leaves any
+///   behind.
 package runner;
