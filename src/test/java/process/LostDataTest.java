@@ -22,8 +22,8 @@ import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 
 /// A member that has lost its data must not vote as if it were new. It takes the data of the
-/// others, or an operator does what docs/operations.md describes. This class finds a real data
-/// directory or journal whose loss a member does not notice.
+/// others, or an operator replaces it. This class finds a real data directory or journal whose loss
+/// a member does not notice.
 @Tag("process")
 @Tag("slow")
 final class LostDataTest {
@@ -79,7 +79,7 @@ final class LostDataTest {
     assertThat(victim.flags().dataDir().resolve("member/journal.damaged")).isNotEmptyDirectory();
   }
 
-  /// The way of etcd, which docs/operations.md describes.
+  /// The way of etcd: the member is removed, and added again.
   @Test
   @Tag("long")
   void anEmptiedMemberThatMayNotRejoinIsReplacedByHand() throws IOException {

@@ -45,7 +45,7 @@ final class RestoredClusterTest {
     cluster.heal();
   }
 
-  /// The way that docs/guides/disasters.md describes for the loss of most journals.
+  /// A way out after the loss of most journals.
   @Test
   void theStoreOfAMemberWithoutALeaderCanBeSavedAndRestored() throws IOException {
     put("applied everywhere");

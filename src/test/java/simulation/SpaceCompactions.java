@@ -16,8 +16,8 @@ import sampo.etcd.mvccpb.Event;
 /// restore finds in the bucket.
 final class SpaceCompactions {
 
-  /// The fraction of a limit that is free when writes are about to need the room, as the manual
-  /// gives it with and without `--protect-quota`. Twice as much may be free afterwards.
+  /// The fraction of a limit that is free when writes are about to need the room, with and without
+  /// `--protect-quota`. Twice as much may be free afterwards.
   private static final double PROTECTED_MARGIN = 0.03;
 
   private static final double MARGIN = 0.1;

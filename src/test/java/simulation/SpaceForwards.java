@@ -24,7 +24,7 @@ final class SpaceForwards implements Checker {
   /// A transfer of leadership holds proposals back for one election timeout.
   private static final int QUORUM_CHECKS = 3;
 
-  /// The room for proposals that end an alarm, as the manual gives it.
+  /// The room for proposals that end an alarm.
   private static final int RESERVE = 64;
 
   private record Request(MemberId from, RequestId id) {}

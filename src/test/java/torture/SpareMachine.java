@@ -12,8 +12,7 @@ import process.fixture.Member;
 import process.fixture.Program;
 
 /// Cuts the power of a machine beside the cluster, on which an operator creates a new member or
-/// restores a backup. The operator only does what the manual says: an interrupted restore is run
-/// again.
+/// restores a backup. The operator repairs no files: an interrupted restore is only run again.
 final class SpareMachine {
 
   private static final String NAME = "spare";

@@ -125,7 +125,7 @@ final class WithoutPekkoTest {
             NotUsed.class.getName(), ActorSystem.class.getName(), Source.class.getName());
   }
 
-  /// Frameworks list the methods of their objects. The guide names the classes for which that
+  /// Frameworks list the methods of their objects. The manual names the classes for which that
   /// fails.
   @Test
   void onlyTwoClassesOfApplicationsHavePekkoInTheirMethods() throws Exception {

@@ -18,7 +18,7 @@ import sampo.remedy.Remedy;
 import sampo.remedy.Supervisor;
 import sampo.startup.Decision.Cause;
 
-/// The rows of docs/reference/startup.md, and the cases that the simulator's lives lack: older
+/// The rules of the package `sampo.startup`, and the cases that the simulator's lives lack: older
 /// releases and StatefulSets.
 final class StartupRulesTest {
 

@@ -23,7 +23,7 @@ import sampo.storage.MemoryBackend;
 
 /// Runaways at any depth and of any form are stopped before the quota, and no prefix that has not
 /// grown is ever rejected. `-Drunaways.seeds` tries more seeds. With 40 runaways, a few of those
-/// pass 99 % of the quota, such as seed 46: docs/guides/quota.md names that limit.
+/// pass 99 % of the quota, such as seed 46: many prefixes that grow alike are a known limit.
 final class RunawaysPropertyTest {
 
   private static final int QUOTA = 4_000_000;
