@@ -26,6 +26,9 @@ import sampo.pekko.node.NodeHealth;
 ///
 /// The members start by the rules of any member with `--initial-cluster-state=auto`. They know
 /// nothing of the application's Pekko cluster: a node that leaves it or is downed stays a member.
+///
+/// When the whole cluster stops, the last node has no quorum. It may then need 10 s longer, and
+/// cannot release its locks and leases, which expire after the next startup.
 public final class SampoCluster implements Extension {
 
   private static final Logger LOGGER = LoggerFactory.getLogger(SampoCluster.class);

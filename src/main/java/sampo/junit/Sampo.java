@@ -14,6 +14,9 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /// so that an application needs no mock.
 ///
 /// ```java
+/// The child process deletes its data when the JVM of the tests ends or is killed. The data of a
+/// member in that JVM stay if it is killed.
+///
 /// @Sampo
 /// class CartTest {
 ///   @Test

@@ -34,6 +34,10 @@ public abstract sealed class ClientException extends RuntimeException {
   ///
   /// If a member has rejected this client, the cause is its [sampo.etcd.EtcdException], such as
   /// [sampo.etcd.EtcdError#AUTH_FAILED] for a wrong password.
+  ///
+  /// If only other settings can help, as for a wrong secret, the request fails immediately. If the
+  /// members may be starting, it is retried for three times `sampo.client.knock-timeout`. A client
+  /// that has reached a member before retries until its timeout.
   public static final class NoMemberReachable extends ClientException {
     private static final long serialVersionUID = 1L;
 

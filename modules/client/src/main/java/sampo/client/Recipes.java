@@ -31,6 +31,13 @@ import sampo.util.threads.Failures;
 /// The stages fail with [ClientException.NotFree], [ClientException.SessionEnded],
 /// [ClientException.Closed], and with an [sampo.etcd.EtcdException] if the user may not read and
 /// write the keys. Those of a [Session] also fail with [ClientException.AlreadyInQueue].
+///
+/// **A timeout of `get` on the future does not end a call.** It would stay in the queue, and later
+/// hold the lock for nobody.
+///
+/// Give etcd's Lock service a lease of its own. A write without a response can create the key of a
+/// lock late, so the session deletes such keys. It cannot tell them from the keys of that service
+/// with the same name and lease.
 public abstract sealed class Recipes permits Session, RenewingSession {
 
   static final Duration NO_LIMIT = ChronoUnit.FOREVER.getDuration();

@@ -42,6 +42,6 @@ public interface RequestObserver {
   ///   `LEASE_GRANT` and so on. `WATCH` is one request for the next events, which a member answers
   ///   after some time if there are none.
   /// @return is called when the request has ended, before the stage of the application completes,
-  ///   on a thread of the actor system. It must not block.
+  ///   on a thread for callbacks. It must not block.
   Consumer<Ended> started(String operation);
 }

@@ -77,6 +77,12 @@ import sampo.util.threads.Waits;
 ///
 /// Only contact points, and the methods that take or return an `ActorSystem` or a `Source`, need
 /// Pekko on the class path.
+///
+/// The thread, the gRPC context and the deadline of a caller have no effect on its request.
+///
+/// When the client detects that the cluster was restored from a backup, watches report
+/// [WatchUpdate.Compacted] and list again, and sessions end. With contact points, it follows a
+/// cluster with another id only if that has the same peer URLs.
 public final class SampoClient implements AutoCloseable {
 
   static {

@@ -26,6 +26,13 @@ import sampo.etcd.etcdserverpb.LeaseRevokeResponse;
 ///
 /// Most applications take a [RenewingSession], which is replaced when it is lost, and is
 /// [AutoCloseable].
+///
+/// After an outage, the members give each lease its whole time to live again. So the key of a lost
+/// lock can stay for that long, unless its owner releases it.
+///
+/// An idle owner learns of a restore with its next renewal, after up to a third of the time to
+/// live. Until then, another caller can have its lock too. A lock that was held at the time of the
+/// backup can stay taken for one more time to live.
 public final class Session extends Recipes {
 
   private static final Logger LOGGER = LoggerFactory.getLogger("sampo.client");

@@ -32,6 +32,9 @@ import java.util.concurrent.locks.Lock;
 /// The methods that acquire the lock throw a `sampo.client.ClientException` if the session or the
 /// client is closed, and a `sampo.etcd.EtcdException` if the members reject the request, for
 /// example for a missing permission.
+///
+/// A lock whose thread has ended stays taken until its session is closed. Each acquisition writes
+/// two revisions, and so does a timed wait that fails in the queue.
 public interface FencedLock extends Lock {
 
   /// Waits for the lock without a time limit, also while no member responds. An interrupt does not

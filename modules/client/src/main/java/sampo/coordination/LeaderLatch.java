@@ -18,10 +18,15 @@ public interface LeaderLatch extends AutoCloseable {
     /// This candidate has become the leader. Start the work on another thread: [#lost] waits for
     /// the return of this method. If it throws, that is logged, `lost` is called, and the candidate
     /// resigns and stands again a second later.
+    ///
+    /// A thread that this method creates is a daemon by default.
     void gained(Fence fence);
 
     /// This candidate is no longer the leader, and must stop its work. It may block until that has
     /// stopped; the candidate stands again after its return.
+    ///
+    /// Stop the work before anything that can fail, such as locking in a closed session. A listener
+    /// may call `System.exit`; the next leader then begins when the session has expired.
     void lost();
   }
 

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 /// Resolves host names with underscores for gRPC, whose own resolver refuses them. Docker Swarm
 /// gives such names to services. It resolves all names if gRPC does not find its own resolver, as
 /// in a shaded jar that has kept only one of the files in `META-INF/services` with the same name.
+///
+/// For that it adds the scheme `host-name` to gRPC's registry of name resolvers, which the
+/// application shares.
 public final class HostNameResolver extends NameResolverProvider {
 
   private static final String DNS = "dns";

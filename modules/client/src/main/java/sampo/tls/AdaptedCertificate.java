@@ -42,6 +42,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The JDK parses a copy with placeholders for empty names and without the constraints, which
 /// supplies all other fields. The signature, the names and the constraints are the original's.
+///
+/// Commands, `SampoClient` and embedded members may still fail to parse an intermediate CA in a
+/// handshake, if its critical constraints have an empty URI or mail domain, or a URI domain with an
+/// underscore. The remedy is to add that CA to their trusted CAs.
 @SuppressWarnings({"serial", "JavaUtilDate"}) // a certificate is serialized as its bytes
 final class AdaptedCertificate extends X509Certificate {
 

@@ -11,6 +11,12 @@ import java.util.stream.IntStream;
 /// No rule tells a passphrase from a sentence in any language. So words count as a secret only in a
 /// file without a random line. A secret with a comment behind it counts as a whole line: that is no
 /// easier to guess, and keeps its released keys.
+///
+/// - 32 or more random characters without a space are a secret, even if they were meant as a
+///   checksum. With a comment behind them, editing that comment needs a rotation.
+/// - A comment, a ruler, a notice such as "managed by", and PEM are skipped.
+/// - Other text, such as words, a URL or a labelled checksum, is skipped if the file has a random
+///   secret. Otherwise it is a passphrase, if it has at least 32 characters.
 public final class SecretLines {
 
   private enum Kind {

@@ -23,6 +23,9 @@ import sampo.util.threads.Failures;
 /// late is still refused. A node lists others only while it is not listed itself: of two nodes that
 /// down each other, exactly one succeeds.
 ///
+/// The keys are below `pekko/leases/SYSTEM-pekko-sbr/downed/` by default. Nodes of 0.6.0 ignore
+/// them.
+///
 /// @param self this node, in a form that no later process has
 /// @param timeToLive that of a decision
 record DownedNodes(SampoClient client, ByteString prefix, String self, Duration timeToLive) {

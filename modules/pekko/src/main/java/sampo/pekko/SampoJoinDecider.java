@@ -63,6 +63,11 @@ import scala.concurrent.Future;
 ///
 /// A node that the others cannot discover forms no cluster, because its key would block them. The
 /// exception is one that finds nobody by another discovery than Sampo's.
+///
+/// Running nodes try to put a missing key each second, so `stable-margin` must be well above that.
+/// `new-cluster-enabled`, `contact-with-all-contact-points` and `required-contact-point-nr` mean
+/// what they do in Pekko. But unless the application sets that number, a node that discovers only
+/// itself is enough. Setting it to 1 also keeps a node that finds nobody from forming a cluster.
 public final class SampoJoinDecider implements JoinDecider {
 
   private static final Logger LOGGER = LoggerFactory.getLogger(SampoJoinDecider.class);

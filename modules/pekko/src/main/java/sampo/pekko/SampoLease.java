@@ -42,6 +42,13 @@ import sampo.remoting.SchedulerTime;
 ///    their callbacks have returned. None can be acquired from then on.
 ///
 /// `LeaseUser` has what Pekko's resolver, singletons and shards need beyond that.
+///
+/// - A node whose key is deleted loses the lease. The leases of a crashed node are free only after
+///   `heartbeat-timeout`, even for that node itself.
+/// - The application must not call `checkLease` on the lease of the split-brain resolver: each call
+///   counts as a decision of the resolver.
+/// - The node that got the resolver's lease keeps it for `release-after`, so in that time it wins
+///   the next partition even alone.
 public final class SampoLease extends Lease {
 
   /// The callers that share one result, and that are told of one loss.

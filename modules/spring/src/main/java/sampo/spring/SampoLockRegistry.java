@@ -11,6 +11,9 @@ import sampo.coordination.FencedLock;
 ///
 /// The interface has a type parameter only from Spring Integration 7 on. A class that gave it one
 /// could not be a bean with version 6.
+///
+/// A key is a text, a number or a UUID. A lock lasts as long as the session, and is no
+/// `DistributedLock`. An application that needs no registry can exclude `spring-integration-core`.
 final class SampoLockRegistry implements LockRegistry {
 
   private final @Nullable RenewingSession session;

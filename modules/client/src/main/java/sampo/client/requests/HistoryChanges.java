@@ -19,6 +19,10 @@ import sampo.util.time.Time;
 /// - It has another cluster id, unless `sampo.client.check-cluster-id` is off.
 /// - It is linearizable, and has a lower revision than the client had seen before the request.
 /// - Its revision has grown faster than any cluster writes. Restores add 10^9 by default.
+///
+/// The last sign fades with the time since the last response, which allows for a million revisions
+/// a second. So a client that has sent nothing for 15 minutes misses a restore that keeps the id
+/// and adds 10^9.
 public final class HistoryChanges {
 
   /// The header of a watch may have a revision that the cluster has not reached, and a status may

@@ -20,6 +20,25 @@ import sampo.etcd.etcdserverpb.TxnResponse;
 ///
 /// One sender's commands for one key take effect in the order in which it has sent them, except a
 /// write that ends with [OutcomeUnknown]. Commands for different keys run concurrently.
+///
+/// - A [Txn] waits for the earlier commands for all keys and ranges of its conditions and both
+///   branches. Commands that only read a key do not wait for each other.
+/// - A [Subscribe] waits for the earlier commands for its prefix, so its list has their writes.
+/// - A [Release] waits for those for the lock, so a [Txn] with the lock as its condition still
+///   finds it held.
+/// - A command that fails does not cancel the later ones. The wait counts towards the timeout, and
+///   a command is [Rejected] if its turn comes in the last tenth of that.
+/// - A message does not name its sender, so the commands of all actors of a node for one key wait
+///   for each other. Waiting [Get] and [Put] commands share round trips. Each [Delete], and each
+///   [Txn] that writes the key, takes one of its own. So does a [Put] of over 64 KiB, without the
+///   permission to read the key, or while other nodes keep writing it.
+/// - If another node writes one of the waiting values to the key just then, a later [Put] can get
+///   ahead. The commands that it has passed are [Rejected].
+///
+/// An actor can have a message adapter for each type of reply: a [Rejected] or an [OutcomeUnknown]
+/// passes the adapter of its command. One that a test probe sends, or that another actor forwards,
+/// passes the adapter that was registered last among those for its reply types. If that matters,
+/// decide by its `command()`.
 public final class Store {
 
   private Store() {}

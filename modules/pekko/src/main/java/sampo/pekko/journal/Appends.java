@@ -25,6 +25,9 @@ import scala.jdk.javaapi.CollectionConverters;
 /// 3. Only a write that was never sent is rejected. All other problems are failures.
 ///
 /// The calls for one entity must not overlap.
+///
+/// With the event alone, without the highest number, members would need a quarter less CPU time.
+/// But deleting the last event of an entity would then need a put, which a full store rejects.
 final class Appends {
 
   /// Three levels of nested transactions hold these.

@@ -21,6 +21,29 @@ import scala.jdk.javaapi.CollectionConverters;
 /// ```hocon
 /// pekko.persistence.journal.plugin = "pekko.persistence.journal.sampo"
 /// ```
+///
+/// An append succeeds only if the entity's highest stored sequence number is the one that the
+/// writer knows. So two incarnations cannot both persist, and an entity that is ahead of a restored
+/// store fails at its next write, and recovers. It cannot fail so if another incarnation has
+/// meanwhile reached the same number: restart nodes that were cut off during a restore.
+///
+/// - Pekko does not tell a plugin which incarnation deletes events or saves a snapshot, so these
+///   calls are not conditional, as with any journal. The retention of a typed entity is safe.
+/// - If a classic actor can run twice, give `deleteMessages` a number and not `Long.MAX_VALUE`.
+///   Also stop the actor in `onPersistRejected`: its snapshot at the skipped number could hide the
+///   event of the other incarnation.
+/// - A recovery fails if another incarnation deletes events that it is reading. As with any
+///   journal, it cannot notice a deletion between the load of its snapshot and its first events.
+/// - `persistAll` has at most 60,000 events, and needs the members' default `--max-txn-ops` (128)
+///   or more.
+/// - If `sampo undo` brings deleted events back, also delete the entity's key `deleted/ID` below
+///   the prefix, or later deletions skip them.
+/// - Pekko's retention deletes only after a new snapshot, so it cannot free a full store.
+///   `deleteMessages` in a classic actor with the entity's id can.
+///
+/// For a second journal, write
+/// `archive = ${pekko.persistence.journal.sampo} { prefix = "archive/" }`, and name `archive` as
+/// the plugin id of its entities.
 public final class SampoJournal extends AsyncWriteJournal {
 
   /// The id of the plugin with the default settings.

@@ -32,6 +32,13 @@ import scala.jdk.javaapi.CollectionConverters;
 ///
 /// The offset of an event is its sequence number. Deleted events are left out. A live query watches
 /// the highest number of its entity and reads the events up to it, so it needs no history.
+///
+/// - A live query waits through an outage, but fails if one of more than `retry-for` begins while
+///   it reads events.
+/// - The queries of a second journal need a copy of this plugin's section, whose `write-plugin`
+///   names that journal in the configuration of the actor system.
+/// - Replicated Event Sourcing works on these queries. With snapshots, a replica of Pekko 1.7 can
+///   miss the events that arrive while it saves one.
 public final class SampoReadJournal
     implements CurrentEventsByPersistenceIdQuery,
         EventsByPersistenceIdQuery,

@@ -23,6 +23,9 @@ import scala.runtime.BoxedUnit;
 /// ```hocon
 /// pekko.persistence.snapshot-store.plugin = "pekko.persistence.snapshot-store.sampo"
 /// ```
+///
+/// A snapshot that cannot be read fails the recovery, unless Pekko's `snapshot-is-optional` is on
+/// in the section of this store. Use that only if all events are kept.
 public final class SampoSnapshotStore extends SnapshotStore {
 
   /// The id of the plugin with the default settings.

@@ -23,6 +23,11 @@ import sampo.pekko.plugin.CallOrder;
 ///
 /// Stages fail as those of [sampo.client.SampoClient] do, once the plugin's `retry-for` has passed.
 /// A write that has failed may have been applied; the stored revision tells.
+///
+/// An entity appears in the queries only under its present tag, and a tombstone as a
+/// `DeletedDurableState`. An offset stays valid after a compaction, but belongs to one cluster.
+/// After a restore, start the queries again with `NoOffset`. A running one emits all states again
+/// if it detects the restore, but cannot report the entities that are gone.
 public final class SampoStateStore
     implements DurableStateUpdateStore<Object>,
         DurableStateStoreQuery<Object>,
@@ -67,6 +72,9 @@ public final class SampoStateStore
   }
 
   /// Replaces a state by a tombstone, which keeps its revision and its tag.
+  ///
+  /// The tombstone keeps an outdated incarnation from bringing the state back. So remove it, with
+  /// the revision 0, only when the entity runs nowhere and all queries have seen the deletion.
   ///
   /// @param revision the stored revision plus 1; otherwise the stage fails with Pekko's
   ///   `DeleteRevisionException`, or before Pekko 1.1 with an `IllegalStateException`. With 0 the
