@@ -1,5 +1,12 @@
 # The settings of the chart, under the names that they have in Bitnami's chart for etcd. Values that hold Kubernetes'
 # own fields (affinity, tolerations, extraEnvVars ...) are given to the pods as they are, and may be templates.
+#
+# The chart rejects unknown names, except below global and within Kubernetes' own fields. An installation fails if a value
+# asks for authentication, TLS for clients or a restore in vain; an upgrade only notes that. "helm template" counts as an
+# installation. The notes are also in the annotation sampo/notes of the StatefulSet, because Helm hides those of a subchart.
+#
+# names.yaml lists the older names of Bitnami's chart that still count. Its volumePermissions needs the alias or the
+# nameOverride etcd, and has no effect on OpenShift.
 
 global:
   imageRegistry: ""
@@ -35,7 +42,7 @@ replicaCount: 3
 
 auth:
   rbac:
-    # Clients need a user. A new cluster gets the user root.
+    # Clients need a user. A new cluster gets the user root. The older name "enabled" overrides this one.
     create: true
     rootPassword: "" # at random, in a secret
     existingSecret: ""
@@ -123,6 +130,7 @@ resources:
   requests: {cpu: 500m, memory: 1Gi}
   limits: {memory: 1Gi}
 
+# Probes do not end a pod that waits or restores. Afterwards it must load its store within the two minutes of this probe.
 livenessProbe:
   enabled: true
   initialDelaySeconds: 0
@@ -204,6 +212,7 @@ networkPolicy:
   enabled: true
   # false: only pods with the label NAME-client: "true", where NAME is that of the StatefulSet
   allowExternal: true
+  # false: the port of backups.endpoint stays open, and so does EKS Pod Identity if there is no backups.existingSecret.
   allowExternalEgress: true
   extraIngress: []
   extraEgress: []

@@ -9,6 +9,9 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /// The value of `--prefix-quota`, such as `/a/=100MB,/b/=1GiB`.
+///
+/// `MB` and `GB` are decimal; `GiB`, `Gi` and `G` are binary. Prefixes may be nested, but have no
+/// wildcards.
 public final class PrefixQuotas {
 
   private PrefixQuotas() {}

@@ -36,6 +36,9 @@ import sampo.util.threads.Failures;
 ///
 /// A sort target without an order needs all keys before the first chunk. Such a range is read as by
 /// Range, within the memory for large reads, and then sent in chunks.
+///
+/// The chunks shrink instead of waiting for memory. A client may read its streams in any order, so
+/// the one that it reads could wait forever behind the ones that it does not read.
 final class RangeStream implements RequestListener<RangeRequest> {
 
   private static final int FIRST_CHUNK_KEYS = 10;

@@ -26,6 +26,11 @@ import sampo.util.threads.Failures;
 ///    that of an ordinary login that still waits when the outage begins.
 /// 3. A user who may monitor gets one of the [StaleTokens]. It ends with the outage, or after
 ///    [#TOKEN_TTL].
+///
+/// A member that is cut off accepts a password or a role that the others have revoked since. After
+/// a power failure, its store can also lack its last changes, such as a revocation, until the
+/// member has a leader. So such a token is valid only at this member, and allows only the status,
+/// the member list, the reports, and for root a backup.
 final class StaleLogins {
 
   static final Duration TOKEN_TTL = Duration.ofMinutes(15);

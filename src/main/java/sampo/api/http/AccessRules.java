@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 /// Rules for HTTP/1.1 requests: etcd's `--host-whitelist` and `--cors`, and which connections may
 /// use the JSON gateway.
 ///
+/// `--cors` only limits which web pages can read the responses. It stops no write, because a
+/// browser sends a `text/plain` POST without asking first.
+///
 /// @param hosts the allowed host names in a request's `Host` header, without ports; empty or `*`
 ///   for any. This protects against DNS rebinding, where a web page lets its own host name resolve
 ///   to this member.
@@ -46,6 +49,9 @@ public record AccessRules(
   /// The headers that a web page can neither remove nor change. Each POST and each WebSocket of a
   /// browser has the first, and each other request over TLS the second. Their values do not count,
   /// because a page that has rebound its host name to this member has the same origin.
+  ///
+  /// Internet Explorer, and Firefox before version 70, omit `Origin` for forms, so they must get no
+  /// certificate. Some WebSocket libraries send `Origin` unless that is turned off.
   private static final List<String> OF_BROWSERS = List.of("origin", "sec-fetch-site");
 
   /// The headers that reverse proxies add.

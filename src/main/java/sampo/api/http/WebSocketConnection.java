@@ -26,6 +26,8 @@ import sampo.api.LingeringClose;
 
 /// A stream over a WebSocket. Each message of the client is a part of the request body, and each
 /// line of the response is a message.
+///
+/// A WebSocket carries only streams. etcd's proxy also accepts unary calls.
 final class WebSocketConnection extends SimpleChannelInboundHandler<WebSocketFrame>
     implements StreamEndpoint.Outbound {
 

@@ -38,6 +38,8 @@ import sampo.util.text.TextDecoder;
 /// two maps, one for clients and one for peers; those of sockets and of discovery are in one map
 /// each. Of two equal keys the last one counts.
 ///
+/// Unknown keys are rejected. etcd ignores them, so a typo in a TLS setting leaves a port open.
+///
 /// @param command defines the flags
 record ConfigFile(Path file, CommandSpec command) {
 

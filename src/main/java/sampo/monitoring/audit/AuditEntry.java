@@ -30,6 +30,19 @@ import sampo.util.text.Characters;
 
 /// A request that is recorded when it has ended. It keeps neither the request nor the response,
 /// whose values may be large. Used by one thread after the other.
+///
+/// A line has these fields, besides `time` and `member`:
+///
+/// - `user`, `client`: the authenticated user, if any, and the address of the client.
+/// - `request`: the method of etcd's API. The web page and `undo` appear as `Range` and `Txn`.
+/// - `target`, `detail`: the user, role, member, lease or alarm concerned. Ids are hexadecimal.
+/// - `keys`: each as `read`, `put` or `delete` (`readBase64` and so on for binary keys), with `to`
+///   for the end of a range, which is empty for an open one. A transaction lists its compares and
+///   the branch that ran, or both branches if it has no response.
+/// - `moreKeys`: the number of keys that are omitted after the first 100.
+/// - `revision`, `count`: the revision of the response, and the number of keys read or changed.
+/// - `result`: `OK`, or the error. A write that timed out or was canceled may still have been
+///   applied.
 public final class AuditEntry {
 
   /// The most keys in a line. Of others only the number is recorded.

@@ -18,6 +18,10 @@ import sampo.fairness.Flow;
 
 /// The clients that the queues of a member have delayed in the last minute. The queues are sampled,
 /// so that requests cost nothing for this. Thread-safe.
+///
+/// A shortage of CPU time, which slows every client down, does not show here, and neither does a
+/// wait inside `SampoClient`. The time that a large gRPC request takes over a slow link counts as a
+/// wait.
 public final class Delays {
 
   private static final long KEEP_NANOS = TimeUnit.MINUTES.toNanos(1);

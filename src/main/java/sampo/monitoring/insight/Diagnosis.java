@@ -29,7 +29,8 @@ public final class Diagnosis {
   private static final Duration VERY_SLOW_DISK = Duration.ofMillis(500);
   private static final Duration STALL = Duration.ofSeconds(1);
 
-  /// The web page has the same value.
+  /// A machine that lacks CPU time has shorter waits without any load. The web page has the same
+  /// value.
   static final Duration LONG_DELAY = Duration.ofSeconds(1);
 
   /// The default of `etcdctl` and `sampo`.

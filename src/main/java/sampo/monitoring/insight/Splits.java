@@ -18,6 +18,10 @@ import sampo.remedy.Setting;
 
 /// Finds two clusters, or two histories with one cluster id, among members and endpoints.
 ///
+/// Members of 0.4.0 and earlier report no timeline, so a split among them shows only if they have
+/// different leaders. An etcd, and an endpoint that rejects the user, are compared only by their
+/// cluster id.
+///
 /// @param members the reports of the members that the first endpoint lists
 record Splits(List<Health> members, List<Contact> contacts) {
 

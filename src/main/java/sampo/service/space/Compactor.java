@@ -43,6 +43,12 @@ import sampo.util.threads.Failures;
 /// 4. Each member keeps the compacted rows while one of its watchers that keeps up needs them: one
 ///    that is less than a request timeout behind, or a third of that once writes have waited as
 ///    long.
+///
+/// A slower watcher can be canceled, or get events without `prev_kv`. So can one that reconnects,
+/// or that polls as the Java client does over remoting.
+///
+/// Each member watches its own disk, index and archive, but its compaction applies to all members.
+/// So a member without an archive compacts regardless of the archives of others.
 public final class Compactor {
 
   /// The key that Kubernetes writes before each compaction.

@@ -22,6 +22,9 @@ import sampo.monitoring.insight.KeyPrefix;
 /// 3. Or it had no keys, and several such prefixes have done so, as with `/jobs/ID/state`.
 ///
 /// So a prefix that has keys and has not grown is never rejected, whatever its neighbours do.
+///
+/// By the third rule, a runaway that puts its Pods into ever new namespaces of Kubernetes also
+/// stops the first Pod of any other namespace.
 final class GrownPrefixes {
 
   /// The fraction of a limit from which growth counts.

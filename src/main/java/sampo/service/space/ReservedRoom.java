@@ -17,6 +17,9 @@ import sampo.state.mvcc.read.Resource;
 /// that, and even the limit. So a reserved write does not depend on the others: it fits while there
 /// is room below the limit, or while its own kind takes less than the rest of [#OPEN].
 ///
+/// All leases share this room, no matter which client grants them. A tombstone of Pekko's durable
+/// state is still a key, so it frees nothing of a full index.
+///
 /// @param prefixes none is inside another one. Without any, nothing is reserved
 record ReservedRoom(Space space, List<ByteString> prefixes) {
 

@@ -17,6 +17,10 @@ import sampo.state.mvcc.View;
 /// That count is too low for revisions from before the startup if the member was stopped, has no
 /// such file, or has received them from a peer. [#dated] also asks the times that the store
 /// records, which are those of wall clocks. Only one thread may call [#tick], which does not block.
+///
+/// A restart can keep history longer by the time of the stop and up to 6 minutes more. The count
+/// begins at zero when the retention is turned on. A backup has no recorded times, so its revisions
+/// age from the restore on, as in etcd.
 final class Retention {
 
   /// Without a retention, history of this age goes once the store is three quarters full. Under

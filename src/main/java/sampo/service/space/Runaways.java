@@ -21,6 +21,10 @@ import sampo.monitoring.insight.KeyPrefix;
 /// The search begins at the prefixes of [KeyPrefix], and names the longest ones that explain the
 /// growth. They say where to look: [GrownPrefixes] decides which of their keys are rejected.
 ///
+/// The store still reaches its limit if many existing prefixes grow alike, or if dozens run away at
+/// once and fill it before each is seen to grow. It also does if the keys have no prefix, if each
+/// has a new first segment, or if they go to more than 10,000 existing prefixes in turn.
+///
 /// @param before the sample at the beginning of the reserve, or the first one of this process
 /// @param known the previous result. Half of the evidence keeps a prefix in it, so it does not flap
 record Runaways(Sample before, Sample now, Set<ByteString> known) {

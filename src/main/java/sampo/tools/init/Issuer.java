@@ -260,6 +260,10 @@ final class Issuer {
 
   /// Plans `cert.pem` and `key.pem` in a directory, unless they are there and need no renewal.
   ///
+  /// A renewal keeps the key, so that only one file changes, and no reload sees a key that does not
+  /// match. If `key.pem` is moved aside, the next run makes a new one, which does not revoke the
+  /// old key.
+  ///
   /// @return the certificate if it is new
   Optional<CertifiedKey> issue(String directory, CertifiedKey.Subject subject)
       throws IOException, GeneralSecurityException {

@@ -7,6 +7,11 @@
 /// - `LostAdmin`: the originals again, from the files of the machines
 /// - `Verification`, `Warnings`: whether the files work together
 /// - `PlannedFiles`: writes the result once all input is accepted
+///
+/// Released defaults cannot change, so new clusters get the safe settings from these files. A
+/// service with join tokens would need its own availability and revocation. These clusters require
+/// client certificates, because etcd's flags cannot make them optional. The certificate of a member
+/// has no common name, so it logs in no user.
 @NullMarked
 package sampo.tools.init;
 

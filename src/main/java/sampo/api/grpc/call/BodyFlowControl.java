@@ -24,6 +24,10 @@ import sampo.util.time.Time;
 /// (https://www.rfc-editor.org/rfc/rfc9113#section-5.2), and sees the DATA frames of all calls
 /// before gRPC does. A message that arrives in one frame is served at once. Any other gives its
 /// stream a [RequestBody].
+///
+/// In a burst, the member narrows the window of each stream. Withholding the window of the
+/// connection would not do: the client spreads it over all its requests, and none would end. A
+/// limit of streams comes too late, and would reject watches.
 public final class BodyFlowControl implements Http2LocalFlowController {
 
   /// The window of the connection, which is refilled as soon as bytes arrive. It only bounds what

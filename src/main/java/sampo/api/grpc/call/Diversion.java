@@ -25,6 +25,14 @@ import sampo.service.request.MemberContext;
 /// 4. It ends the endless calls that wait in vain, if their library opens them again.
 ///
 /// Its knowledge of a connection ends with the withdrawal. Thread-safe.
+///
+/// A withdrawn member closes no connection that its client may need: behind a load balancer that
+/// has no ready backend, the client could not open another one. The Go client retries often enough
+/// to reach another endpoint without GOAWAY, if its `MaxUnaryRetries` stays at 100. grpc-java
+/// retries only once, so a write of jetcd fails if its retry meets another withdrawn member.
+///
+/// A stream of watches stays open and silent if its client could not resume one of them. With a
+/// password, the watches of a Go client move only after one of its requests has moved.
 public final class Diversion {
 
   /// gRPC keeps a request for its retry only up to 256 kB in Go, and 1 MB in Java.

@@ -21,6 +21,17 @@ import sampo.service.request.MemberContext;
 /// The single retry of grpc-java may hit this member again if other calls run beside it. So that
 /// library also gets GOAWAY, but only after its calls have stayed away: a client with one endpoint,
 /// or behind a load balancer, might not get another connection.
+///
+/// A retry of grpc-java has the same headers and bytes as a new, equal request. When such a request
+/// follows a rejection, the member cannot tell which of two clients has sent it:
+///
+/// - A client with one endpoint is retrying. A second rejection would fail its call, and GOAWAY
+///   would take its only connection.
+/// - A client with several endpoints was served elsewhere, and sends its next request. Accepting
+///   that request makes it wait.
+///
+/// The member accepts the request, as etcd does, unless the client sends the header
+/// `sampo-when-withdrawn: LEAVE`.
 final class DivertedConnection {
 
   /// The only error after which etcd's Go client retries a write.

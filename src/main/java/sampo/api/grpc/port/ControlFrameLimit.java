@@ -17,6 +17,9 @@ import sampo.util.time.Time;
 /// budget, which time refills. Headers and the bytes of requests are free, because other limits
 /// apply to them. A connection without budget ends with ENHANCE_YOUR_CALM. gRPC itself bounds the
 /// rate of cancelled calls, and the size of headers.
+///
+/// One budget covers all frames that carry no request, because a limit for each known attack would
+/// miss the frame types that nobody has abused yet.
 final class ControlFrameLimit extends ChannelInboundHandlerAdapter {
 
   /// The budget of a new connection. A client that reads 100 MB/s through the smallest window of
