@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 import sampo.storage.Directories;
 import sampo.storage.OpenedDirectory;
 
-/// A small text file whose last line is a checksum of the others.
+/// A small text file whose last line is `checksum` and the CRC32C of the others, in 8 hexadecimal
+/// digits.
 ///
 /// It is overwritten in place. Its new content has the length of the old one and lies in one sector
 /// of the disk, so that a crash leaves one of the two.

@@ -30,6 +30,9 @@ import sampo.storage.Volumes;
 ///   it had data, so members that all lack it would begin an empty cluster.
 /// - The indexes only save time. They are deleted if they may be left from other data.
 ///
+/// A checkpoint of an index does not name its store, so both indexes are deleted if the store has a
+/// manifest of another opening.
+///
 /// A journal or a store of another member, or an older copy of this one's, is never replaced:
 /// somebody has put it there by mistake, and has the right one.
 final class DirectoryRepair {

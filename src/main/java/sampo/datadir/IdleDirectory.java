@@ -16,6 +16,15 @@ import sampo.storage.Directories;
 
 /// The directory `member` before its member starts, for the steps that recover a cluster. None of
 /// them deletes data.
+///
+/// The file `continue-from` is a `CheckedText` with one of three notes:
+///
+/// - `forcing REVISION`: `--continue-from` is being carried out, with that first new revision.
+/// - A value of `--continue-from`: it has been used, and is ignored.
+/// - `left`: the member has removed itself.
+///
+/// `member.staged`, beside `member`, is the data directory of an automatic restore until the others
+/// have confirmed that they have no data. An interrupted one is deleted.
 public final class IdleDirectory {
 
   static final String NOTE = "continue-from";

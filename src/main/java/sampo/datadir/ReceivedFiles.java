@@ -35,7 +35,7 @@ import sampo.util.threads.Threads;
 /// Tables are collected in `store.partial`, which survives a failed attempt and a restart. The name
 /// of each identifies its content: the sender, and its name, size and time there. Nothing in this
 /// directory is trusted, so a crash may leave anything in it: each attempt verifies the tables that
-/// it finds, and syncs them.
+/// it finds, and syncs them. The directory is deleted after 10 minutes without an attempt.
 ///
 /// All other files describe one state of the store. They go to `store.received`, which each attempt
 /// begins anew. When all files of the listing are intact and durable, the tables are moved there.

@@ -32,6 +32,12 @@ import sampo.storage.Directories;
 ///
 /// The manifest names the backup, so that a member does not join others which began with other
 /// data. Nobody would notice that their stores differ before they are compared.
+///
+/// The backup counts as the first entry of the new cluster's log. A member without the backup lacks
+/// that entry as if it had been compacted, and fetches the store of another member. So a restore
+/// needs no protocol of its own.
+///
+/// `member` must be created last, because a script that restores only once tests for it.
 public final class RestoredDirectory implements Closeable {
 
   private static final String UNFINISHED = "member.restoring";

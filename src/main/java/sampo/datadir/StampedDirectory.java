@@ -20,6 +20,8 @@ import sampo.storage.Volumes;
 /// before, which the manifest has. The upper half of a store's number is LevelDB's opening, so that
 /// the stamp does not vouch for the files of another store. It is random up to 0.6.0.
 ///
+/// The file `stamp` is a `CheckedText` with the number and its predecessor, in hexadecimal.
+///
 /// @param folder the folder of the part
 record StampedDirectory(Path folder) {
 

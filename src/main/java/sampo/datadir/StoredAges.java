@@ -7,7 +7,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sampo.service.space.Compactor;
 
-/// The file with the ages of revisions. Without it, history stays longer. Thread-safe.
+/// The file `revision-ages`, a `CheckedText`. It has the timeline, and revisions with their age in
+/// nanoseconds of this member's running time. Without it, history stays longer. Thread-safe.
 public final class StoredAges implements Compactor.AgesFile {
 
   private static final Logger LOGGER = LoggerFactory.getLogger("sampo.node");

@@ -13,7 +13,7 @@ import sampo.storage.IoFailure;
 import sampo.tls.SecretsInUse;
 
 /// Keeps the [SecretsInUse] of a member across restarts, one hash a line. Only the data of releases
-/// up to 0.4.0 lack the file.
+/// up to 0.4.0 lack the file. Without it, all lines of `--peer-secret-file` count, also comments.
 public final class StoredSecrets {
 
   static final String FILE = "peer-secrets";

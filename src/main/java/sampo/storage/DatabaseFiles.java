@@ -150,7 +150,8 @@ record DatabaseFiles(
   }
 
   /// The first number of a new opening, which is above those of all files. The lower half counts
-  /// on, because LevelDB in Java orders tables by that half alone.
+  /// on, because LevelDB in Java orders tables by that half alone. The upper half must rise too, so
+  /// it has 26 random bits for a new database, and a step of 8 random bits for each later opening.
   ///
   /// @param next the first number that the manifest knows no file for
   long newOpening(long next) {

@@ -3,7 +3,9 @@ package sampo.storage;
 import org.iq80.leveldb.CompressionType;
 import org.iq80.leveldb.Options;
 
-/// The options with which LevelDB is opened, both the native and the Java implementation.
+/// The options with which LevelDB is opened, both the native and the Java implementation. Nothing
+/// is compressed, so that LevelDB in Java can read the files where the native library cannot be
+/// loaded.
 final class DbOptions {
 
   /// The default number of open tables, which is that of LevelDB.

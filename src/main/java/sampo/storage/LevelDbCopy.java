@@ -63,7 +63,9 @@ public final class LevelDbCopy {
     return current == null ? 0 : DatabaseFiles.opening(DatabaseFiles.numberOf(current));
   }
 
-  /// Whether a directory has a manifest of an opening, while `CURRENT` is of another database.
+  /// Whether a directory has a manifest of an opening, while `CURRENT` is of another database. One
+  /// database gets that far from an opening only after about 500 reopenings without a restart, and
+  /// only a mirror that deletes nothing still has the manifest then.
   public static boolean isDisplaced(Path directory, long opening) throws IOException {
     return Math.abs(opening(directory) - opening) > DatabaseFiles.SAME_DATABASE
         && otherManifests(directory).stream()

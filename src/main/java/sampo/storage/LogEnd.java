@@ -23,6 +23,13 @@ import org.jspecify.annotations.Nullable;
 ///   Earlier releases write no marks, and keep the id. Its mark has a byte, and is never deleted,
 ///   so that a copy from before an upgrade can be put back.
 /// - Without the files nothing is known, and nothing is lost.
+///
+/// Each number has 8 bytes, big-endian, and each file but a mark ends with a `RowChecksum`:
+///
+/// - `journal/id`: the id. It is synced.
+/// - `journal-end`: the id, and the number of the last synced record.
+/// - `journal/N/ID.opening`: a mark, with the id in 16 hexadecimal digits.
+/// - `journal/N/previous`: the number of the volume before, and the id with which that became full.
 final class LogEnd {
 
   private static final byte[] NO_KEY = {};

@@ -31,7 +31,10 @@ public final class NativeLibrary {
   private static final String FOLDER = "library.leveldbjni.path";
 
   /// The SHA-256 of the builds for ARM64 that were examined, by operating system. Others have built
-  /// them, so no other content is loaded.
+  /// them, so no other content is loaded. They cannot be reproduced. They have memory barriers and
+  /// the same JNI functions as the build for x86-64, and import no function for networks or
+  /// processes. Apache Celeborn uses the one for Linux too; the TRON project publishes the one for
+  /// macOS.
   static final Map<String, String> ARM64 =
       Map.of(
           "linux", "147950fea5a1dd619012bc654f50ed9df206fe012afad64def8075c33a567a40",

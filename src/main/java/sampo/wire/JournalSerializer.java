@@ -26,6 +26,9 @@ import sampo.raft.journal.JournalEvent.Start;
 ///
 /// The checksums of LevelDB are not enough: it silently drops log records with a wrong checksum,
 /// and does not check its tables by default.
+///
+/// docs/internals/data-files.md has the layout of an event. Its vote is little-endian. Each event
+/// has the term and the vote, but releases up to 0.6.0 record them only when they change.
 public final class JournalSerializer extends SerializerWithStringManifest {
 
   /// The id of this serializer, which is stored with every event. Never to be changed.
