@@ -31,7 +31,9 @@ import sampo.startup.Decision.Wait;
 ///    knows of. The others join it, so all begin with the same data.
 final class RecoveryRules {
 
-  /// More revisions than a cluster can have used since its last trace. As `--bump-revision`.
+  /// More revisions than a cluster can have used since its last trace. As `--bump-revision`. A
+  /// revision that is derived from the clock would need no record in the location, but scripts rely
+  /// on this step.
   private static final long BUMP = 1_000_000_000;
 
   /// A state, and the member that has it.
