@@ -17,6 +17,10 @@ import sampo.storage.OpenedDirectory;
 /// The disk counts as missing only if the directory is no longer below its mount point, and lacks
 /// the last backup from then. So a directory that was moved with its files is accepted.
 ///
+/// The file `backup-disk` has three lines and no checksum: the directory, its mount point, and the
+/// second of the last backup there. It exists only if the backups are on another disk than the
+/// data, and can be deleted.
+///
 /// One thread calls [#check] and [#forget]. [#failure] is thread-safe.
 final class BackupDisk {
 

@@ -43,6 +43,10 @@ import sampo.storage.IoFailure;
 /// With `--initial-snapshot-declared-at`, only a later note or a later recovery counts. Each
 /// member's location shows a recovery, but only the note is independent of the clocks of other
 /// members.
+///
+/// A note contains the declared flags. In its name, `DECLARATION` is the name-based UUID of that
+/// text, and `CLUSTER` the hexadecimal id of the restored cluster. Members without a `--backup-dir`
+/// remember nothing, and restore the declared state at each loss.
 final class Declaration {
 
   private static final String NOTES = "restores/";

@@ -26,7 +26,13 @@ import sampo.startup.MemberRecord;
 
 /// The [MemberRecord]s in one listing of a backup location. A record is entirely in the names of
 /// its files, so a member needs neither a private key nor the permission to read. It counts once
-/// all its files exist. docs/internals/data-files.md has the format.
+/// all its files exist.
+///
+/// A name is `.members/MILLIS-CLUSTER-TOKEN-REVISION-SUM-N-CHUNK`. `TOKEN` is the hash of the
+/// token; it, `CLUSTER` and `SUM` are hexadecimal. The chunks, in the order of `N`, are the peer
+/// addresses, one on each line, compressed with zlib, in base32hex. The address of a member that
+/// has never run is repeated. `SUM` is the `String.hashCode` of all chunks, so an incomplete record
+/// is ignored. Each file contains the lines as plain text.
 public final class MemberRecords {
 
   private static final String DIRECTORY = ".members/";

@@ -68,8 +68,13 @@ public record TimeMark(
     return new TimeMark(after, last, firstMillis, lastMillis, "", clock, stepped);
   }
 
-  /// Four varints, a string, and the clock if it is known. These bytes are on disk, so fields may
-  /// only be appended.
+  /// These bytes are on disk, so fields may only be appended:
+  ///
+  /// 1. Four varints: the revision before, the count of revisions, the first time, and the duration
+  ///    in milliseconds.
+  /// 2. The user, after its length.
+  /// 3. If the clock is known: the id of the leader's process (4 bytes, little-endian), and the sum
+  ///    of its clock's steps in milliseconds (a signed varint).
   public byte[] toBytes() {
     var bytes = new byte[6 * 10 + CodedOutputStream.computeStringSizeNoTag(user)];
     var out = CodedOutputStream.newInstance(bytes);

@@ -15,6 +15,9 @@ import java.util.OptionalLong;
 /// The steps of the clock divide the marks into runs, in each of which the times ascend. A step is
 /// measured if one process has dated the marks on both sides ([WallClock]). Between two processes
 /// only a step back shows, by the order of the times.
+///
+/// So a clock that is steadily wrong goes unnoticed, and so can a step during a restart or a change
+/// of leader, or two steps that cancel out.
 public final class Timeline {
 
   /// A longer interval between the marks of two processes may be the error of one clock.

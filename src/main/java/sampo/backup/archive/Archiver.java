@@ -43,7 +43,8 @@ public final class Archiver {
   /// that is lost with all members.
   public static final Duration INTERVAL = Duration.ofSeconds(5);
 
-  /// The time between two segments that only show until when nothing has changed.
+  /// The time between two segments that only show until when nothing has changed. So the last
+  /// minutes of an idle cluster may be restorable only as the newest state, not by their time.
   private static final Duration IDLE_INTERVAL = Duration.ofMinutes(5);
 
   private static final Logger LOGGER = LoggerFactory.getLogger("sampo.node");

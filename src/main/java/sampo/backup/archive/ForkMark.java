@@ -8,6 +8,9 @@ import java.util.regex.Pattern;
 /// The name of a file which says that a member has seen files of its timeline that are not of its
 /// log. It tells a fork apart after the member's lineage has dropped the epochs of that time.
 ///
+/// The name is `fork-EPOCH-AFTER`, with the epoch in hexadecimal. The file is beside the labels,
+/// and contains its own name.
+///
 /// @param after the last index of the epoch that the member's log has too; 0 for none
 public record ForkMark(long epoch, long after) {
 

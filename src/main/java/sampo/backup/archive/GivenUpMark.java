@@ -21,6 +21,9 @@ import sampo.raft.Lineage;
 /// It consists of what the names of files tell, because the member that writes it may be unable to
 /// read them, and the id of a fork is known only to a reader.
 ///
+/// The name is `.given-up/for-KEEPER-CLUSTER-TIMELINE-INDEX-MILLIS`, with the three ids in
+/// hexadecimal. The file contains its own name.
+///
 /// @param keeper an epoch that only the running timeline has. It exempts that timeline, whose clock
 ///   may be behind that of a fork
 /// @param timeline as in a [Stamp], so forks have the same; 0 for the files without a stamp

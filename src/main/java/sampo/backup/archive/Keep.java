@@ -11,7 +11,9 @@ import java.time.Duration;
 /// @param weekly the same for weeks (`--backup-keep-weekly`)
 public record Keep(int newest, Duration period, int daily, int weekly) {
 
-  /// Leaves retention to the bucket (`--backup-delete=false`).
+  /// Leaves retention to the bucket (`--backup-delete=false`). Its rule must keep files for the
+  /// wanted period plus `--backup-interval`, because a time is restorable only while the backup
+  /// before it exists. Steady writes then leave 17,280 segments a day, besides the merged ones.
   public static final Keep ALL = newest(Integer.MAX_VALUE);
 
   /// Whether the member deletes any file.

@@ -12,6 +12,10 @@ import sampo.state.mvcc.StoreTail.Position;
 /// The place of a backup in the archive. It is the name of a small file, because a member must know
 /// it without reading the backup, whose own name scripts rely on.
 ///
+/// The name is `BACKUP-HISTORY-REVISION-INDEX-MILLIS-BYTES-STAMP.label`, and the content is the
+/// header of `SegmentFormat`. A label is written before its backup. It reserves the name, so that
+/// another process with the same member name and cluster id does not overwrite the backup.
+///
 /// @param backup the time in the name of the backup
 /// @param history see [UnstampedFiles]; 0 for a backup of this release
 /// @param millis a time just after the store was at `position`, since the epoch

@@ -15,7 +15,8 @@ import sampo.backup.file.BackupFile;
 import sampo.backup.file.BackupFile.Digest;
 import sampo.raft.Lineage;
 
-/// A scheduled backup in a destination.
+/// A scheduled backup in a destination. Its name is `MEMBER-CLUSTER-TIME.db`, with the cluster id
+/// in 16 hexadecimal digits and a time such as `20300101T060000Z`.
 ///
 /// @param at the second in which it was begun
 /// @param label null if it has none

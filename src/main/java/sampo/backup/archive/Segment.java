@@ -8,6 +8,11 @@ import sampo.state.mvcc.StoreTail.Position;
 /// The name of a file with the changes after `from` and up to `to`. Times are in milliseconds since
 /// the epoch. A merged segment has consecutive segments as its *parts*.
 ///
+/// The name is `0-REV1-REV2-INDEX1-INDEX2-EARLIEST-LATEST-UNTIL-STAMP-HASH.changes`, for the
+/// changes after `REV1` and `INDEX1`, up to `REV2` and `INDEX2`. Revisions have at least 12 digits,
+/// and `HASH` has 16 hexadecimal ones. A `Stamp` whose `previous` is 0 begins a new `Chain`. A
+/// merged segment has the `previous` of its first part and the hash of its last.
+///
 /// @param name within [Owner#directory]
 /// @param history see [UnstampedFiles]; 0 for a segment of this release
 /// @param earliest the earliest time of its revisions by the leader's clock; 0 if none has a time

@@ -6,7 +6,11 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import sampo.raft.Lineage;
 
-/// The end of the name of a label or a segment, which says whose data the file has.
+/// The end of the name of a label or a segment, which says whose data the file has. It is
+/// `KEYS-TIMELINE-EPOCH-RECIPIENTS-PREVIOUS`, all but the number of keys in hexadecimal.
+///
+/// A file belongs to a store if the store's lineage has its epoch, and that epoch does not end
+/// before the file's index. `AgedFiles` decides for epochs that the lineage has dropped.
 ///
 /// @param keys the number of keys of the store when the file was begun
 /// @param timeline as in the [Lineage] of the store
@@ -38,8 +42,9 @@ public record Stamp(long keys, long timeline, long epoch, int recipients, long p
         Long.parseUnsignedLong(name.group(first + 4), 16));
   }
 
-  /// The hash of a name. Through the epoch and the index in it, it stands for the whole log up to
-  /// the end of the file, and through [#previous] for the files before.
+  /// The hash of a name: 64 bits of its SHA-256, with the lowest one set. Through the epoch and the
+  /// index in it, it stands for the whole log up to the end of the file, and through [#previous]
+  /// for the files before.
   static long hash(String name) {
     return Hashing.sha256().hashString(name, StandardCharsets.US_ASCII).asLong() | 1;
   }

@@ -21,6 +21,15 @@ import sampo.state.mvcc.StoreTail.Position;
 /// - A member *adopts* the lines of its own store, by adding stamped labels. From then on they are
 ///   files of its timeline.
 /// - A reader joins other lines only while their times and revisions agree.
+///
+/// With `H` for the history, Sampo 0.3 writes these files:
+///
+/// - Empty labels `TIME-H-REVISION-INDEX-MILLIS-KEYS.label`.
+/// - Segments `H-REV1-REV2-INDEX1-INDEX2-EARLIEST-LATEST-UNTIL-CRC.changes` of format 1.
+/// - `NAME.db.last`, for the last backup before a cluster was emptied.
+///
+/// The label that adopts a backup has its `H`, and 0 for its bytes. In all other stamped labels `H`
+/// is 0.
 public final class UnstampedFiles {
 
   /// The difference between clocks that is no contradiction, in milliseconds.

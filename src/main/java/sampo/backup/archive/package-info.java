@@ -1,5 +1,7 @@
 /// The scheduled backups and the continuous archive in a [sampo.backup.destination.Destination].
-/// The formats are in docs/internals/data-files.md.
+/// docs/internals/data-files.md lists the files. The class of each has the format of its name, and
+/// `SegmentFormat` that of the bytes. Numbers in names are decimal unless noted, and times are
+/// milliseconds since 1970. Files with other names are ignored.
 ///
 /// Each member archives what its own store applies, so a change of leader needs no handover, and
 /// members need not share a destination. A member may be unable to decrypt its files, so all that

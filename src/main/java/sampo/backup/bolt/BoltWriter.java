@@ -24,6 +24,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A leaf page goes on over about 64 KiB, so that few bytes at the ends of pages are unused. etcd
 /// splits it when it first writes to it.
+///
+/// The writer must keep two rules that bbolt's own check does not test, or a later write by etcd
+/// destroys the tree: a branch page has at least two children, and its keys are the first keys of
+/// its children.
 public final class BoltWriter {
 
   /// The longest key that bbolt accepts.

@@ -15,6 +15,8 @@ import java.util.concurrent.ConcurrentSkipListMap;
 
 /// Adds an [Encryption] to a destination. An encrypted file is stored as `NAME.age`, and callers
 /// see `NAME`. Both kinds of files may be there, because encryption can be switched on and off.
+///
+/// Names stay readable, and show members, peer addresses, revisions and times.
 final class EncryptingDestination implements Destination {
 
   /// The names under which a file is stored.

@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 /// tools do: the scheme of the request chooses the variable, and its name in lower case has
 /// precedence. Unlike there, `HTTP_PROXY` also stands in for a missing `HTTPS_PROXY`, on which
 /// released setups rely. Without a variable, the JDK's system properties apply.
+///
+/// A proxy's password needs an empty `jdk.http.auth.tunneling.disabledSchemes`. The `sampo` program
+/// sets that property, and an application that embeds a member must do so itself.
 final class Proxies {
 
   private static final Pattern URL =

@@ -5,6 +5,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The encryption that a member asks the store of a bucket for. Readers need no setting for it.
 ///
+/// With KMS, members need the permissions `kms:GenerateDataKey` and `kms:Decrypt`, and commands the
+/// latter.
+///
 /// @param algorithm the header `x-amz-server-side-encryption`; null for the bucket's default
 /// @param kmsKey the id, alias or ARN of a key in KMS; null for the account's default key
 public record ServerSideEncryption(@Nullable String algorithm, @Nullable String kmsKey) {

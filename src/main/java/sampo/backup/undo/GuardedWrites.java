@@ -19,6 +19,9 @@ import sampo.etcd.etcdserverpb.TxnRequest;
 /// A transaction compares the mod revision of each of its keys. If a compare fails, a lease has
 /// ended, a permission is missing or a limit of the cluster is exceeded, the transaction is halved
 /// until the key is found, and only that key is skipped. Any other failure ends the undo.
+///
+/// A missing key has the mod revision 0. So a key that is created and deleted again after the plan
+/// goes unnoticed, and is restored.
 public final class GuardedWrites implements Consumer<Step>, AutoCloseable {
 
   /// A line of the audit log lists 100 keys, and each step has one compare and one write.

@@ -137,6 +137,8 @@ public final class Undo {
     return isLock && !options.includeLocks() ? write.as(Action.LOCK) : write;
   }
 
+  /// Whether the name of a key ends in `/` and its lease in hexadecimal, as in etcd's locks and
+  /// elections. Locks of other forms are not recognized.
   private static boolean isLock(@Nullable KeyValue keyValue) {
     return keyValue != null
         && keyValue.getLease() != 0
