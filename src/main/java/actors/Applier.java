@@ -221,7 +221,8 @@ public final class Applier extends ExtensibleBehavior<Message> {
   /// Applies an entry in a batch of its own. If it fails again, the cause is a bug that all members
   /// have in common, and it must not end all of them, now and at each start. So the entry is
   /// refused and recorded, and the log goes on. Should only this member refuse it, the members find
-  /// that out by comparing their reports ([sampo.state.integrity.StoreReport]).
+  /// that out by comparing their reports ([sampo.state.integrity.StoreReport]). Asking the others
+  /// before the rejection would need a second consensus beside Raft.
   private void applyAlone(Entry entry) {
     Batch batch = store.begin();
     try {

@@ -31,6 +31,11 @@ import sampo.raft.journal.LostData;
 ///    elect a leader of a later term without its vote, and this member follows it.
 ///    [RaftState#mayVote] says from when on it takes part in elections.
 ///
+/// Step 3 is a guard, not a proof. The member takes itself for new if all peers that know it are
+/// down or lagging, or if they saw only its first votes and acknowledgements and have restarted
+/// since. etcd continues even if nobody responds. A member whose flags name only itself has nobody
+/// to ask, and bootstraps at once (`SecondCluster`).
+///
 /// Next: [Follower], or the end of the member.
 final class Bootstrapping extends ExtensibleBehavior<Message> {
 

@@ -18,6 +18,9 @@ import sampo.raft.MemberId;
 /// 1. Commits follow each other quickly: more than [#STREAK] in a heartbeat interval.
 /// 2. No notice has waited in vain during the last [#STREAK] commits.
 /// 3. The peer has no proposal and no read that waits for this index.
+///
+/// The price is that watchers and serializable reads at a follower can see a write later, by the
+/// time of that wait.
 final class CommitNotices {
 
   /// With the default heartbeats, notices do not wait below 160 commits a second.

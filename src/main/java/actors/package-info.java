@@ -56,6 +56,13 @@
 /// 5. Each member sends the committed entries to its applier, which writes them to the store.
 /// 6. The applier of the member that received the request completes it.
 ///
+/// # Retries
+///
+/// A retry cancels no earlier attempt. Requests for read indexes, leases, hashes and chunks accept
+/// the response to any of their copies. So a retry interval that is too short for a long link costs
+/// only extra copies. Other waits for a peer follow the election timeout, or their comment says why
+/// they do not.
+///
 /// # Where a thing is found
 ///
 /// - [Raft]: all messages of the Raft actor. [Role]: how the roles handle terms and votes.

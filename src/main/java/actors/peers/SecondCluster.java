@@ -5,6 +5,9 @@ import sampo.raft.journal.LostData;
 
 /// A member has bootstrapped its cluster a second time: it had lost its data, and its flags name no
 /// other member that it could have asked. No repair helps, so this is no [LostData].
+///
+/// The member stops when a former peer reaches it, and does not start again with that directory.
+/// The writes that it has acknowledged until then are only in that directory.
 public final class SecondCluster extends RuntimeException {
 
   private static final long serialVersionUID = 1;

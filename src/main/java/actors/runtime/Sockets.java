@@ -41,7 +41,9 @@ public enum Sockets {
   }
 
   /// A socket that fails if the other machine acknowledges nothing for a time, whether it has data
-  /// to send or is idle. A slow link is no reason, because it still acknowledges packets.
+  /// to send or is idle. A slow link is no reason, because it still acknowledges packets. Only the
+  /// kernel can tell a dead connection from a slow one with a long queue, and it needs nothing from
+  /// the peer's release.
   public SocketChannel client(Duration silenceTimeout) {
     return switch (this) {
       case EPOLL -> failingAfter(silenceTimeout);

@@ -33,6 +33,9 @@ import sampo.raft.MemberId;
 /// transfer or has a corrupt file is passed over. A leader that has one sends rows, and so finds
 /// out whether its rows are affected. [FileSender] and [FileFetch] implement the two sides.
 ///
+/// The files travel through Pekko remoting, so that the peer port's TLS and filter cover them. The
+/// price is the CPU time of its copies.
+///
 /// @param members the other members of the cluster
 /// @param takesProbe whether a member has announced [sampo.remoting.Capability#FILE_PROBE]
 /// @param minRate see [SnapshotPace]

@@ -23,6 +23,15 @@ import org.jspecify.annotations.Nullable;
 /// Each message is checked alone, so no election waits, and a peer that was emptied is admitted at
 /// once. A message without a claim is from an older release, and is admitted.
 ///
+/// Both sides keep running, and name the other in their log and status. A handshake in place of the
+/// claims would delay elections, and be out of date after a pause. The check has these limits:
+///
+/// - Entries that a surviving member does not know to be committed can be replaced, like any
+///   uncommitted tail. After a power failure, these are the writes of about the last heartbeat
+///   interval that had writes.
+/// - A store keeps the oldest mark and the 2,047 newest. A fork can be missed once either side has
+///   had more leaders than that since.
+///
 /// Only the Raft actor changes the summary. The other methods are thread-safe.
 public final class HistoryFence {
 

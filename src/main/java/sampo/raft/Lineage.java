@@ -187,7 +187,16 @@ public record Lineage(
     return bornMillis > 0 && epochs.getFirst().id == timeline && !hasDroppedEpochs();
   }
 
-  /// The bytes in a store and in backups, as in docs/internals/data-files.md.
+  /// The bytes in a store and in backups. They are in no hash. All numbers are varints, and Sampo
+  /// 0.4 ignores and drops the last line.
+  ///
+  /// ```
+  /// format (always 1), timeline, its time, the last index that changed the record,
+  ///     the number of origins, the number of epochs
+  /// for each origin     cluster, timeline, epoch, revision
+  /// for each epoch      id, term, last index, first revision, time
+  /// after a recovery    the code of its kind, the revision and the time of its state
+  /// ```
   public ByteString toBytes() {
     var bytes = ByteString.newOutput();
     var out = CodedOutputStream.newInstance(bytes);

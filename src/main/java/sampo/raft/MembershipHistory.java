@@ -7,6 +7,9 @@ import sampo.raft.proposal.wire.MemberChange;
 /// whether it is committed or not (thesis §4.1). If the entry is replaced, the one before it counts
 /// again.
 ///
+/// When the log is compacted, both the journal and the store keep the membership, because either
+/// can be lost.
+///
 /// Invariant: neighbouring memberships have overlapping majorities, unless an operator has forced
 /// the second one.
 final class MembershipHistory {

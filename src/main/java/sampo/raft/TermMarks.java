@@ -67,7 +67,9 @@ public record TermMarks(List<TermMark> all) {
             : List.of(all.getFirst(), all.get(committed), all.get(size - 2), all.getLast()));
   }
 
-  /// A row of a store with these marks at its end, where older releases skip them.
+  /// A row of a store with these marks at its end, where older releases skip them. They are their
+  /// number, and for each its index, term and previous term (varints) and its id (8 bytes). Their
+  /// size (4 bytes) and the text `/terms/1` follow. Id and size are little-endian.
   public ByteString appendTo(ByteString row) {
     if (all.isEmpty()) {
       return row;

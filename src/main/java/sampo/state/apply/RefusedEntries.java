@@ -11,6 +11,9 @@ import sampo.state.mvcc.Store;
 
 /// The entries of the log that no member could apply because of a bug. They had no effect. The
 /// newest ones are kept in a table of the store, which is the same on all members.
+///
+/// A later release in which the bug is fixed applies such an entry if it rebuilds a store from the
+/// log. That store then differs from the others, and has to be replaced by one of theirs.
 public final class RefusedEntries {
 
   /// The table of the store with the refused entries, by index.

@@ -14,6 +14,9 @@ import sampo.state.mvcc.View;
 /// request. Those of the last compactions are kept, because members apply the same compaction at
 /// different times; each covers the revisions up to that of its compaction.
 ///
+/// A hash reads the rows on disk, so it also finds a row that has changed there. A checksum that is
+/// updated with each write would cost less, and miss that.
+///
 /// Thread-safe.
 public final class StoreHashes {
 

@@ -26,7 +26,9 @@ public record LeaseTimes(Duration electionTimeout, Duration checkpointInterval, 
     return new LeaseTimes(electionTimeout, Duration.ofMinutes(5), 4000);
   }
 
-  /// The minimum time to live, in seconds: 1.5 election timeouts, as in etcd.
+  /// The minimum time to live, in seconds: 1.5 election timeouts, as in etcd. It is applied before
+  /// a grant is proposed, because members with different election timeouts would otherwise
+  /// disagree.
   public static long minTtl(Duration electionTimeout) {
     return Math.ceilDiv(3 * electionTimeout.toMillis(), 2000L);
   }

@@ -27,6 +27,9 @@ import sampo.storage.OpenedDirectory;
 /// It only saves time. If it is missing, damaged, older than the last compaction or newer than the
 /// synced rows, the index is built from the rows. Only one thread at a time may write it, from a
 /// [View]. The store must have been synced at that view, or the next start cannot use the file.
+///
+/// The file has its format (4 bytes), the revision, the compact revision and two sizes of the index
+/// in memory (8 bytes each), the index (`IndexFormat`), and the CRC32C of all that (8 bytes).
 public final class IndexCheckpoint {
 
   /// Releases up to 0.2.0 have other formats. They ignore this one, as this release ignores theirs.

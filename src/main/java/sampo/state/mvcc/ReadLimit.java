@@ -12,7 +12,8 @@ import sampo.etcd.etcdserverpb.RequestOp;
 /// response must fit into the memory of any member.
 ///
 /// All members refuse the same writes: the limits are constants, and the sizes come from the index.
-/// Reading single keys is always allowed, as long as the response is not too large.
+/// Reading single keys is always allowed, as long as the response is not too large. The limits may
+/// change only with a cluster version that all members agree on.
 ///
 /// All methods fail with READS_TOO_MUCH beyond the limits.
 final class ReadLimit {

@@ -4,6 +4,10 @@ import com.google.protobuf.ByteString;
 import sampo.etcd.KeyRange;
 
 /// The permission of the client of a stream to watch keys. Only the thread of the stream uses it.
+///
+/// A watcher is canceled when its user loses the permission to read its keys, gets a new password,
+/// or is deleted. etcd checks the permission only when the watcher is created. The expiry of a
+/// token cancels nothing, because clients would lose their watches every few minutes.
 public interface WatchPermission {
 
   /// Permits everything.

@@ -4,6 +4,10 @@
 /// watcher is a cursor into it, which moves as fast as the client receives responses. A commit only
 /// marks and wakes the streams that it concerns.
 ///
+/// One response may carry several revisions, always complete ones unless the watcher has asked for
+/// fragments. Its header has the revision up to which the watcher has no other events, so a client
+/// that resumes from there loses nothing.
+///
 /// Where a thing is found:
 ///
 /// - [sampo.state.watch.Hub] knows all watchers of the member and marks streams after a commit
