@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 ///    startup: after a restart, and after it has fetched a snapshot. It rejects them with
 ///    INVALID_AUTH_TOKEN, and clients authenticate again.
 ///
-/// Thread-safe.
+/// The last use of a token is not replicated, so a stored token would either never be deleted, or
+/// return after it has expired. Thread-safe.
 public final class SimpleTokens implements Tokens {
 
   private static final String LETTERS = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
