@@ -17,7 +17,8 @@ import sampo.etcd.EtcdError;
 
 /// JSON web tokens (RFC 7519). Each contains its user, the auth revision when it was signed, and
 /// its expiry, in etcd's claims `username`, `revision` and `exp`. Members need no state for them.
-/// Thread-safe.
+/// Every call rejects a token from before a change of users or roles, because clients renew it on
+/// that error. Thread-safe.
 public final class JwtTokens implements Tokens {
 
   private static final String USERNAME = "username";
