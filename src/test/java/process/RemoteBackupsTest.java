@@ -32,8 +32,8 @@ import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 
 /// A member archives to a real S3 server, encrypted, and the commands recover from there. The
-/// processes get their credentials from the variables that docs/guides/backups.md names. This
-/// class finds credentials, keys or classes of the SDK that a real process lacks.
+/// processes get their credentials from the variables that docs/guides/backups.md names. This class
+/// finds credentials, keys or classes of the SDK that a real process lacks.
 @Tag("process")
 @Tag("slow")
 final class RemoteBackupsTest {

@@ -14,8 +14,8 @@ import java.util.Random;
 import java.util.stream.Stream;
 import process.fixture.Member;
 
-/// Makes running members reopen their stores, kills them meanwhile, and
-/// counts both. Without this class, a member would need gigabytes of writes for one reopening.
+/// Makes running members reopen their stores, kills them meanwhile, and counts both. Without this
+/// class, a member would need gigabytes of writes for one reopening.
 ///
 /// 1. It gives the store's `LOG` a size above the limit. LevelDB in Java has none, and gets one.
 /// 2. It calls Defragment, after which the member compares the size with the limit. It calls again

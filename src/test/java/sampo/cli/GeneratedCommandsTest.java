@@ -16,8 +16,8 @@ import process.fixture.Processes;
 /// `docs/reference/commands.md` lists. See [Comparison]. This class finds a combination of flags
 /// whose effect differs from etcdctl's.
 ///
-/// `-Dprocess.newest-etcdctl` names the etcdctl; `ops/test --all` builds it.
-/// `-Dcommands.seeds=N` runs more seeds, and so does `ops/fuzz --target COMMANDS`.
+/// `-Dprocess.newest-etcdctl` names the etcdctl; `ops/test --all` builds it. `-Dcommands.seeds=N`
+/// runs more seeds, and so does `ops/fuzz --target COMMANDS`.
 @Tag("process")
 @Tag("slow")
 final class GeneratedCommandsTest {

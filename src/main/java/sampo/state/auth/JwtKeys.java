@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The keys that sign and verify JWTs. The files are read again when they change. An HMAC key
-/// must have the length that RFC 7518 requires. Thread-safe.
+/// The keys that sign and verify JWTs. The files are read again when they change. An HMAC key must
+/// have the length that RFC 7518 requires. Thread-safe.
 final class JwtKeys {
 
   /// A pair of keys.

@@ -18,8 +18,8 @@ import sampo.backup.destination.Location;
 import sampo.raft.Lineage;
 import sampo.state.mvcc.StoreTail.Position;
 
-/// The rules of the retention at their boundaries, on file names alone. Backup `n` is
-/// at index `10 * n`, and the segments `n-` and `n+` lead from it to the next one.
+/// The rules of the retention at their boundaries, on file names alone. Backup `n` is at index `10
+/// * n`, and the segments `n-` and `n+` lead from it to the next one.
 final class RetentionTest {
 
   private static final Owner OWNER = new Owner("m1", 7);

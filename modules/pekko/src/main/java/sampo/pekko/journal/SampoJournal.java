@@ -41,9 +41,8 @@ import scala.jdk.javaapi.CollectionConverters;
 /// - Pekko's retention deletes only after a new snapshot, so it cannot free a full store.
 ///   `deleteMessages` in a classic actor with the entity's id can.
 ///
-/// For a second journal, write
-/// `archive = ${pekko.persistence.journal.sampo} { prefix = "archive/" }`, and name `archive` as
-/// the plugin id of its entities.
+/// For a second journal, write `archive = ${pekko.persistence.journal.sampo} { prefix = "archive/"
+/// }`, and name `archive` as the plugin id of its entities.
 public final class SampoJournal extends AsyncWriteJournal {
 
   /// The id of the plugin with the default settings.
