@@ -12,19 +12,14 @@ final class Markdown {
     page = new StringBuilder(introduction);
   }
 
-  /// Adds a heading or a paragraph; nothing for an empty one.
+  /// Adds a heading or a paragraph.
   void block(String markdown) {
-    if (!markdown.isEmpty()) {
-      page.append('\n').append(markdown).append('\n');
-    }
+    page.append('\n').append(markdown).append('\n');
   }
 
-  /// Adds a table; nothing without rows.
   void table(List<String> header, Collection<List<String>> rows) {
-    if (!rows.isEmpty()) {
-      block(row(header) + "\n|" + "---|".repeat(header.size()));
-      rows.forEach(row -> page.append(row(row)).append('\n'));
-    }
+    block(row(header) + "\n|" + "---|".repeat(header.size()));
+    rows.forEach(row -> page.append(row(row)).append('\n'));
   }
 
   private static String row(List<String> cells) {
@@ -37,8 +32,8 @@ final class Markdown {
     return "`" + text + "`";
   }
 
-  /// Lines of a help text or a comment, as one line in which flags are code and nothing else is
-  /// markup that was not so before.
+  /// Lines of a help text, as one line in which flags are code and nothing else is markup that was
+  /// not so before.
   static String prose(List<String> lines) {
     var parts = String.join(" ", lines).strip().replaceAll("\\s+", " ").split("`", -1);
     for (int i = 0; i < parts.length; i += 2) {

@@ -13,15 +13,10 @@ final class ReferenceTest {
   private static final String REWRITE =
       "mvn -q -Dfast -Dtest=ReferenceTest -Dreference.rewrite test";
 
-  private final FlagPages flags = new FlagPages(Main.commandLine(Map.of()).getCommandSpec());
-
   @Test
   void theFlagsOfAMemberAreCurrent() throws IOException {
-    requireCurrent("flags.md", flags.ofMember());
-  }
-
-  private static void requireCurrent(String name, String text) throws IOException {
-    var page = Path.of("docs", "reference", name);
+    var page = Path.of("docs", "reference", "flags.md");
+    var text = new FlagPage(Main.commandLine(Map.of()).getCommandSpec()).text();
     var expected = "<!-- Generated from the code by: %s -->\n\n%s".formatted(REWRITE, text);
     if (System.getProperty("reference.rewrite") != null) {
       Files.writeString(page, expected);

@@ -7,7 +7,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
-import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import sampo.cli.syntax.FlagSyntax;
@@ -16,14 +15,14 @@ import sampo.config.flags.Configuration;
 import sampo.config.flags.UnsupportedFlags;
 
 /// The reference of a member's flags, from picocli's model of the commands.
-final class FlagPages {
+final class FlagPage {
   private final CommandSpec program;
 
-  FlagPages(CommandSpec program) {
+  FlagPage(CommandSpec program) {
     this.program = program;
   }
 
-  String ofMember() {
+  String text() {
     var page =
         new Markdown(
             """
@@ -67,19 +66,15 @@ final class FlagPages {
     return Markdown.prose(List.of(response.substring(flag.length())));
   }
 
-  private static List<List<String>> rows(Stream<? extends ArgSpec> arguments) {
-    return arguments
-        .filter(not(ArgSpec::hidden))
+  private static List<List<String>> rows(Stream<OptionSpec> options) {
+    return options
+        .filter(not(OptionSpec::hidden))
         .map(each -> List.of(label(each), Markdown.prose(List.of(each.description()))))
         .toList();
   }
 
-  private static String label(ArgSpec argument) {
-    if (argument instanceof OptionSpec option) {
-      var names = String.join(", ", option.names());
-      return Markdown.code(
-          names + (FlagSyntax.takesValue(option) ? "=" + option.paramLabel() : ""));
-    }
-    return Markdown.code(argument.paramLabel());
+  private static String label(OptionSpec option) {
+    var names = String.join(", ", option.names());
+    return Markdown.code(names + (FlagSyntax.takesValue(option) ? "=" + option.paramLabel() : ""));
   }
 }
