@@ -21,15 +21,14 @@
     mvn clean verify        Error Prone, NullAway, the format check and the tests within one JVM;
                             clean, because the compiler skips classes that -Dfast has compiled
     mvn -Dfast test         the inner loop: no Error Prone, no format check
-    mvn -Dfast -Dtest=X test  one test class in src/test, whatever its tags are
+    mvn -Dfast -Dtest=X test  one test class, whatever its tags are
     mvn -Dformat validate   format the sources
     mvn package -DskipTests target/sampo.jar, the program with all of its libraries
     mvn install -DskipTests also the modules, with sources and Javadoc, in the local repository
     mvn deploy -DskipTests -DaltDeploymentRepository=ID::URL    the same in another repository
 
-    The client and the Pekko bindings have their sources in their modules; those of the server are
-    in src. This pom has no dependencies and no dependencyManagement: sampo-bom would pass them on
-    to applications.
+    docs/internals/architecture.md lists the modules. This pom has no dependencies and no
+    dependencyManagement: sampo-bom would pass them on to applications.
 
     Maven itself may run on JDK 17 or later; the compiler and the tests run on the JDK 25 that
     the toolchains plugin finds in the usual folders. .mvn/jvm.config lets Maven do without the C2
@@ -43,6 +42,11 @@
     <module>modules/java</module>
     <module>modules/grpc</module>
     <module>modules/spring</module>
+    <module>modules/part</module>
+    <module>modules/core</module>
+    <module>modules/member</module>
+    <module>modules/cli</module>
+    <module>modules/packaging</module>
     <module>modules/server</module>
     <module>modules/program</module>
     <module>modules/junit</module>
@@ -59,7 +63,7 @@
     <!-- sampo-client and sampo-pekko run on the Java of the application. -->
     <application.release>17</application.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
-    <!-- Only the server, whose tests are last, fails if it has no test with the name of -Dtest. -->
+    <!-- Most modules have no test with the name of -Dtest. The last one checks that some test has run. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
 
     <!--
@@ -222,6 +226,16 @@
           <artifactId>maven-dependency-plugin</artifactId>
           <version>3.11.0</version>
         </plugin>
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>build-helper-maven-plugin</artifactId>
+          <version>3.9.1</version>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-enforcer-plugin</artifactId>
+          <version>3.8.0</version>
+        </plugin>
         <!-- It starts the java of the toolchain. -->
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
@@ -246,7 +260,6 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.8.0</version>
         <inherited>false</inherited>
         <executions>
           <execution>
@@ -283,8 +296,8 @@
         </executions>
       </plugin>
       <!--
-        The protos of the server, into the directory that it shares with this project. In its module the
-        plugin would need the fixtures of the tests, which mvn compile does not build.
+        The protos of the core and of the member. In their modules the plugin would need the fixtures of
+        the tests, which mvn compile does not build.
       -->
       <plugin>
         <groupId>io.github.ascopes</groupId>
@@ -295,6 +308,26 @@
             <importPath>modules/client/src/main/proto</importPath>
           </importPaths>
         </configuration>
+        <executions>
+          <execution>
+            <id>default</id>
+            <configuration>
+              <outputDirectory>${project.build.directory}/generated-sources/core</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
+            <id>member</id>
+            <goals>
+              <goal>generate</goal>
+            </goals>
+            <configuration>
+              <sourceDirectories>
+                <sourceDirectory>modules/member/src/main/proto</sourceDirectory>
+              </sourceDirectories>
+              <outputDirectory>${project.build.directory}/generated-sources/member</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <!-- The formatter, for all modules. It parses with the compiler of the JDK that it runs on. -->
       <plugin>
@@ -489,6 +522,31 @@
         <format.mode>replace</format.mode>
       </properties>
     </profile>
+    <!-- Tests that open LevelDB without a member leave it to LevelDB JNI to find its library. -->
+    <profile>
+      <id>linux-arm64</id>
+      <activation>
+        <os>
+          <name>linux</name>
+          <arch>aarch64</arch>
+        </os>
+      </activation>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-surefire-plugin</artifactId>
+              <configuration>
+                <systemPropertyVariables>
+                  <library.leveldbjni.path>${project.basedir}/../core/${output.directory}/classes/sampo/storage/linux-arm64</library.leveldbjni.path>
+                </systemPropertyVariables>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
     <!-- A test class that is named runs, whatever its tags are. -->
     <profile>
       <id>named-test</id>
@@ -499,7 +557,25 @@
       </activation>
       <properties>
         <excludedGroups>none</excludedGroups>
+        <!-- runner.ResultListener writes this file, and modules/tooling requires it. -->
+        <maven.build.timestamp.format>yyyyMMdd-HHmmss-SSS</maven.build.timestamp.format>
+        <test.results>${maven.multiModuleProjectDirectory}/target/named-tests-${maven.build.timestamp}.tsv</test.results>
       </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-surefire-plugin</artifactId>
+              <configuration>
+                <systemPropertyVariables>
+                  <test.results>${test.results}</test.results>
+                </systemPropertyVariables>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
     </profile>
     <!--
       mvn -Dbuilt test runs compiled tests, and changes no class, so that several runs can share a

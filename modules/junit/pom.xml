@@ -77,7 +77,7 @@
               <outputDirectory>${project.build.sourceDirectory}/sampo/junit</outputDirectory>
               <resources>
                 <resource>
-                  <directory>../../src/main/java/sampo/junit</directory>
+                  <directory>../server/src/main/java/sampo/junit</directory>
                   <excludes>
                     <exclude>EmbeddedMember.java</exclude>
                     <exclude>MemberHost.java</exclude>

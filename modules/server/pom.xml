@@ -15,7 +15,6 @@
   <description>An etcd for the JVM: a Raft-replicated, strictly serializable key-value store.</description>
 
   <properties>
-    <surefire.failIfNoSpecifiedTests>true</surefire.failIfNoSpecifiedTests>
     <!-- The classes of @Sampo that run in the JVM of an application's tests. -->
     <junit.classes>sampo/junit/Sampo*,sampo/junit/Shared*,sampo/junit/Test*,sampo/junit/Child*,sampo/junit/Jdks.*,sampo/junit/package-info.*</junit.classes>
   </properties>
@@ -91,6 +90,100 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+
+    <!--
+      The parts, whose classes the jar of this module gets. Applications do not resolve an optional
+      dependency, so this pom names all libraries of the parts. The exclusions make the tests and
+      sampo.jar fail if it lacks one.
+    -->
+    <dependency>
+      <groupId>sampo</groupId>
+      <artifactId>sampo-core</artifactId>
+      <version>${project.version}</version>
+      <optional>true</optional>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>sampo</groupId>
+      <artifactId>sampo-member</artifactId>
+      <version>${project.version}</version>
+      <optional>true</optional>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>sampo</groupId>
+      <artifactId>sampo-cli</artifactId>
+      <version>${project.version}</version>
+      <optional>true</optional>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>sampo</groupId>
+      <artifactId>sampo-packaging</artifactId>
+      <version>${project.version}</version>
+      <optional>true</optional>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>sampo</groupId>
+      <artifactId>sampo-core</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>sampo</groupId>
+      <artifactId>sampo-member</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>sampo</groupId>
+      <artifactId>sampo-cli</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+
     <dependency>
       <groupId>sampo</groupId>
       <artifactId>sampo-client</artifactId>
@@ -548,44 +641,14 @@
 
   <build>
     <directory>../../${output.directory}</directory>
-    <sourceDirectory>../../src/main/java</sourceDirectory>
     <testSourceDirectory>../../src/test/java</testSourceDirectory>
-    <resources>
-      <resource>
-        <directory>../../src/main/resources</directory>
-        <excludes>
-          <exclude>sampo/version.properties</exclude>
-          <exclude>dashboard/**</exclude>
-        </excludes>
-      </resource>
-      <resource>
-        <directory>../../src/main/resources</directory>
-        <includes>
-          <include>sampo/version.properties</include>
-        </includes>
-        <filtering>true</filtering>
-      </resource>
-      <!-- The copy that sampo.config.ApplicationConf reads: in a shaded jar, the other one is replaced. -->
-      <resource>
-        <directory>../../src/main/resources</directory>
-        <includes>
-          <include>application.conf</include>
-        </includes>
-        <targetPath>sampo/config</targetPath>
-      </resource>
-      <!-- An application may have a directory dashboard of its own. -->
-      <resource>
-        <directory>../../src/main/resources/dashboard</directory>
-        <targetPath>sampo/dashboard</targetPath>
-      </resource>
-    </resources>
     <testResources>
       <testResource>
         <directory>../../src/test/resources</directory>
       </testResource>
     </testResources>
     <plugins>
-      <!-- The parent cleans the directory of this module, and then generates sources into it. -->
+      <!-- The parent cleans the directory of this module, and earlier modules write into it. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-clean-plugin</artifactId>
@@ -595,45 +658,10 @@
         </configuration>
       </plugin>
 
-      <!-- LevelDB JNI for ARM64. One file of each jar is taken, and sampo.storage.NativeLibrary has its
-           SHA-256. As dependencies, these jars would give applications all classes of LevelDB JNI twice. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.11.0</version>
         <executions>
-          <execution>
-            <id>leveldb-arm64</id>
-            <phase>generate-resources</phase>
-            <goals>
-              <goal>unpack</goal>
-            </goals>
-            <configuration>
-              <overWriteReleases>true</overWriteReleases>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>org.openlabtesting.leveldbjni</groupId>
-                  <artifactId>leveldbjni-all</artifactId>
-                  <version>1.8</version>
-                  <includes>META-INF/native/linux64/aarch64/*</includes>
-                  <outputDirectory>${project.build.outputDirectory}/sampo/storage/linux-arm64</outputDirectory>
-                  <fileMappers>
-                    <org.codehaus.plexus.components.io.filemappers.FlattenFileMapper/>
-                  </fileMappers>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>io.github.tronprotocol</groupId>
-                  <artifactId>leveldbjni-all</artifactId>
-                  <version>1.18.2</version>
-                  <includes>META-INF/native/osx64/aarch64/*</includes>
-                  <outputDirectory>${project.build.outputDirectory}/sampo/storage/osx-arm64</outputDirectory>
-                  <fileMappers>
-                    <org.codehaus.plexus.components.io.filemappers.FlattenFileMapper/>
-                  </fileMappers>
-                </artifactItem>
-              </artifactItems>
-            </configuration>
-          </execution>
           <!-- for the tools in ops/dev -->
           <execution>
             <id>test-classpath</id>
@@ -687,10 +715,19 @@
         </configuration>
       </plugin>
 
+      <!-- Both jars are made anew, because a kept one would have the old classes of the parts. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-source-plugin</artifactId>
+        <configuration>
+          <forceCreation>true</forceCreation>
+        </configuration>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
+          <forceCreation>true</forceCreation>
           <archive>
             <manifest>
               <mainClass>sampo.cli.Main</mainClass>
@@ -702,27 +739,14 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-javadoc-plugin</artifactId>
         <configuration>
+          <sourcepath>../../src/main/java:../member/src/main/java:src/main/java</sourcepath>
           <sourceFileIncludes>sampo/*.java,sampo/cluster/*.java,sampo/config/**,sampo/junit/*.java,sampo/service/Kv.java,sampo/service/Leases.java,sampo/service/request/Caller.java,sampo/raft/MemberId.java,actors/RaftStatus.java,actors/RoleName.java</sourceFileIncludes>
-          <!-- The documented classes use others, which are not on the class path of Javadoc. -->
-          <additionalOptions>-sourcepath '${project.build.sourceDirectory}${path.separator}${project.build.directory}/generated-sources/protobuf'</additionalOptions>
         </configuration>
       </plugin>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
-        <version>3.9.1</version>
         <executions>
-          <execution>
-            <id>protos</id>
-            <goals>
-              <goal>add-source</goal>
-            </goals>
-            <configuration>
-              <sources>
-                <source>${project.build.directory}/generated-sources/protobuf</source>
-              </sources>
-            </configuration>
-          </execution>
           <!-- Applications may name the jars of the other modules as classifiers of this one. -->
           <execution>
             <id>classifiers</id>
@@ -757,14 +781,44 @@
         </executions>
       </plugin>
       <plugin>
-        <!--
-          The program in one jar. A member that starts from the jars of its libraries spends a third
-          of its start in reading their manifests, which are long where they hold signatures.
-        -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>
         <version>3.6.2</version>
+        <configuration>
+          <createDependencyReducedPom>false</createDependencyReducedPom>
+        </configuration>
         <executions>
+          <!-- The artifact sampo: this module and the three parts, without libraries. -->
+          <execution>
+            <id>library</id>
+            <phase>package</phase>
+            <goals>
+              <goal>shade</goal>
+            </goals>
+            <configuration>
+              <createSourcesJar>true</createSourcesJar>
+              <artifactSet>
+                <includes>
+                  <include>sampo:sampo-core</include>
+                  <include>sampo:sampo-member</include>
+                  <include>sampo:sampo-cli</include>
+                </includes>
+              </artifactSet>
+              <filters>
+                <filter>
+                  <artifact>sampo:sampo-*</artifact>
+                  <excludes>
+                    <exclude>META-INF/MANIFEST.MF</exclude>
+                    <exclude>META-INF/maven/**</exclude>
+                  </excludes>
+                </filter>
+              </filters>
+            </configuration>
+          </execution>
+          <!--
+            The program in one jar. A member that starts from the jars of its libraries spends a third
+            of its startup in reading their manifests, which are long where they hold signatures.
+          -->
           <execution>
             <id>program</id>
             <phase>package</phase>
@@ -773,8 +827,21 @@
             </goals>
             <configuration>
               <outputFile>${project.build.directory}/sampo.jar</outputFile>
-              <createDependencyReducedPom>false</createDependencyReducedPom>
+              <artifactSet>
+                <excludes>
+                  <exclude>sampo:sampo-core</exclude>
+                  <exclude>sampo:sampo-member</exclude>
+                  <exclude>sampo:sampo-cli</exclude>
+                </excludes>
+              </artifactSet>
               <filters>
+                <filter>
+                  <!-- The JVM accepts an AOT cache only with the class path of its training. -->
+                  <artifact>sampo:sampo-packaging</artifact>
+                  <includes>
+                    <include>sampo/cli/AotTraining.class</include>
+                  </includes>
+                </filter>
                 <filter>
                   <artifact>*:*</artifact>
                   <excludes>
@@ -930,29 +997,6 @@
   </build>
 
   <profiles>
-    <!-- Tests that open LevelDB without a member leave it to LevelDB JNI to find its library. -->
-    <profile>
-      <id>linux-arm64</id>
-      <activation>
-        <os>
-          <name>linux</name>
-          <arch>aarch64</arch>
-        </os>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <systemPropertyVariables>
-                <library.leveldbjni.path>${project.build.outputDirectory}/sampo/storage/linux-arm64</library.leveldbjni.path>
-              </systemPropertyVariables>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
     <profile>
       <id>checked</id>
       <activation>
@@ -965,7 +1009,6 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-enforcer-plugin</artifactId>
-            <version>3.8.0</version>
             <dependencies>
               <dependency>
                 <groupId>org.codehaus.mojo</groupId>

@@ -8,8 +8,13 @@ import java.util.stream.Stream;
 /// The directories of the modules that have sources, for tests that read sources or class files.
 public final class Modules {
 
+  /// The root has the sources of `core`, and the classes of `server`.
   private static final List<Path> ROOTS =
-      Stream.of("", "modules/client", "modules/pekko", "modules/spring").map(Path::of).toList();
+      Stream.concat(
+              Stream.of(Path.of("")),
+              Stream.of("core", "member", "cli", "packaging", "server", "client", "pekko", "spring")
+                  .map(name -> Path.of("modules", name)))
+          .toList();
 
   public static final List<Path> MAIN_SOURCES = all("src/main/java");
   public static final List<Path> TEST_SOURCES = all("src/test/java");

@@ -1,5 +1,6 @@
 package compatibility;
 
+import build.Modules;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
 import java.io.IOException;
@@ -44,7 +45,9 @@ final class Names {
         .forEach(name -> names.add("setting " + name));
     names.addAll(Commands.names());
     add("variable", "ops", VARIABLE, names);
-    add("variable", "src/main/java", LITERAL, names);
+    for (Path sources : Modules.MAIN_SOURCES) {
+      add("variable", sources.toString(), LITERAL, names);
+    }
     add("artifact", "modules/bom/pom.xml", "(?<=<artifactId>)sampo[a-z-]*", names);
     add("Java module", "modules/grpc/src/main", "(?m)(?<=^module )[a-z.]+", names);
     add("Spring property", SPRING + "resources", "(?<=\"name\": \")[a-z.-]+", names);

@@ -47,8 +47,9 @@ final class ReleasedTestsTest {
   private static final ReleasedJar RELEASE = ReleasedJar.last();
   private static final Path DIFFERENCES = Path.of("src/test/resources/released-tests.patch");
 
-  /// Their tests, fixtures and settings are compiled together with those of `src/test`.
-  private static final List<String> MODULES = List.of("client", "pekko");
+  /// Their tests, fixtures and settings are compiled together with those of `src/test`. Releases up
+  /// to 0.6.0 have only the first two.
+  private static final List<String> MODULES = List.of("client", "pekko", "core", "member", "cli");
 
   /// Their subpackages test classes that are not public.
   private static final List<String> PACKAGES =
@@ -130,8 +131,10 @@ final class ReleasedTestsTest {
         "--allow-empty",
         DIFFERENCES.toAbsolutePath().toString());
     for (String module : MODULES) {
-      succeed(
-          "cp", "-a", "%s/modules/%s/src/test".formatted(directory, module), directory + "/src");
+      Path tests = directory.resolve("modules", module, "src/test");
+      if (Files.exists(tests)) {
+        succeed("cp", "-a", tests.toString(), directory + "/src");
+      }
     }
     Files.createDirectories(directory.resolve("target/surefire"));
     Files.createSymbolicLink(directory.resolve(AOT_CACHE), AOT_CACHE.toAbsolutePath());

@@ -34,6 +34,7 @@ final class TrainingTest {
     String jar = System.getProperty("process.classpath");
     assumeTrue(jar != null, "it needs the jar, which the stage long names");
     Files.copy(Path.of(jar), Files.createDirectory(copy.resolve("target")).resolve("sampo.jar"));
+    run(List.of("cp", "target/sampo-packaging.jar", copy.resolve("target").toString()));
     run(List.of("cp", "-a", "ops", copy.toString()));
     Path said = copy.resolve("output");
     var command = new ProcessBuilder(copy.resolve("ops/dev/aot").toString());
