@@ -77,11 +77,11 @@ final class Follower extends Role {
     return follower;
   }
 
-  /// A former leader that stands only after the election timeouts of all others have passed. It
-  /// does stand then, because its log may be the only one that can win.
+  /// A former leader that begins an election only after the election timeouts of all others have
+  /// passed. It does begin one then, because its log may be the only one that can win.
   ///
   /// @param why the reason for the log
-  static Follower standingLate(RaftState state, String why) {
+  static Follower withDelayedElection(RaftState state, String why) {
     var follower = new Follower(state);
     var settings = state.settings();
     state.start(

@@ -344,7 +344,7 @@ final class Leader extends Role {
     state.explain(ElectionCause.STANDSTILL);
     transfer.startElection();
     leave();
-    return Follower.standingLate(
+    return Follower.withDelayedElection(
         state,
         "a quorum answers, but has stored no entry for "
             + stallDetector.checks()
@@ -364,7 +364,7 @@ final class Leader extends Role {
   }
 
   private Behavior<Message> onReadRoundTimeout() {
-    reads.askSpared();
+    reads.heartbeatRemainingPeers();
     return this;
   }
 

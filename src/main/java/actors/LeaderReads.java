@@ -38,7 +38,7 @@ final class LeaderReads {
   private final Set<MemberId> quickest = new HashSet<>();
 
   /// The peers that have not been asked in this round. The timer runs while there are any.
-  private List<MemberId> spared = List.of();
+  private List<MemberId> remaining = List.of();
 
   LeaderReads(RaftState state) {
     this.state = state;
@@ -90,19 +90,19 @@ final class LeaderReads {
       return;
     }
     rounds.begin(state.commitIndex());
-    spared = sparable(peers);
+    remaining = outsideQuickestQuorum(peers);
     for (MemberId peer : peers) {
-      if (!spared.contains(peer)) {
+      if (!remaining.contains(peer)) {
         ask(peer);
       }
     }
-    if (!spared.isEmpty()) {
+    if (!remaining.isEmpty()) {
       state.start(Raft.LeaderTimer.READ_ROUND_TIMEOUT, state.settings().maxHoldBack());
     }
     confirm(state.self(), rounds.round(), peers);
   }
 
-  private List<MemberId> sparable(List<MemberId> peers) {
+  private List<MemberId> outsideQuickestQuorum(List<MemberId> peers) {
     return state.settings().maxHoldBack().isPositive() && state.membership().hasQuorumIn(quickest)
         ? peers.stream().filter(peer -> !quickest.contains(peer)).toList()
         : List.of();
@@ -112,22 +112,22 @@ final class LeaderReads {
     state.tell(peer, new Raft.Heartbeat(state.self(), state.term(), 0, rounds.round()));
   }
 
-  /// Asks the peers that this round has spared, because the others are late.
-  void askSpared() {
-    spared.forEach(this::ask);
+  /// Sends the heartbeat of this round to the other peers too, because the quickest are late.
+  void heartbeatRemainingPeers() {
+    remaining.forEach(this::ask);
     quickest.removeIf(member -> !rounds.isConfirmedBy(member));
-    spareNone();
+    clearRemaining();
   }
 
   /// Notes that every peer has got a heartbeat with the number of the last round.
   void noteAllAsked() {
     quickest.retainAll(Set.of(state.self()));
-    spareNone();
+    clearRemaining();
   }
 
-  private void spareNone() {
-    if (!spared.isEmpty()) {
-      spared = List.of();
+  private void clearRemaining() {
+    if (!remaining.isEmpty()) {
+      remaining = List.of();
       state.cancel(Raft.LeaderTimer.READ_ROUND_TIMEOUT);
     }
   }
@@ -144,7 +144,7 @@ final class LeaderReads {
     if (confirmed.reads().isEmpty()) {
       return;
     }
-    spareNone();
+    clearRemaining();
     var own = new ArrayList<ReadBatch>();
     for (Request request : confirmed.reads()) {
       switch (request) {

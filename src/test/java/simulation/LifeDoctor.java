@@ -11,7 +11,7 @@ import sampo.monitoring.insight.Contact;
 import sampo.monitoring.insight.Diagnosis;
 import sampo.monitoring.insight.Finding;
 import sampo.monitoring.insight.Health;
-import sampo.monitoring.insight.Machine;
+import sampo.monitoring.insight.MemberSite;
 import sampo.monitoring.insight.Silence;
 import sampo.raft.MemberId;
 
@@ -109,8 +109,8 @@ final class LifeDoctor {
         new Health.State(Long.MAX_VALUE, member.hasLostData, false),
         member.identity(),
         Map.of(),
-        new Machine(
-            Machine.Kind.SYSTEMD, "", "sampo", "", 0, "/etc/sampo/sampo.yml", true, "/data"),
+        new MemberSite(
+            MemberSite.Kind.SYSTEMD, "", "sampo", "", 0, "/etc/sampo/sampo.yml", true, "/data"),
         urls);
   }
 }

@@ -19,7 +19,7 @@ final class LifeExcuses {
     /// A quorum of an `--initial-cluster` has no data and the state `new`. It has no readable
     /// record of the cluster of its flags in which it and a silent member have run. It bootstraps
     /// an empty cluster, or elects a survivor that it has not heard before.
-    TOLD_NEW,
+    QUORUM_WIPED_WITH_STATE_NEW,
     /// A member begins a cluster, and neither its flags, its data nor its newest record name some
     /// other member, directly or through those of others. It covers no write of a named member.
     UNKNOWN_MEMBER,
@@ -30,9 +30,9 @@ final class LifeExcuses {
     /// have joined it, and elect a leader.
     FLAG_REMOVED,
     /// A declaration stays in the settings of members, none of which has the note of its restore.
-    LOST_NOTE,
+    DECLARED_RESTORE_REPEATED,
     /// Only for the twin's own restore: it has the addresses, token and location of the original.
-    TWIN,
+    SECOND_CLUSTER_WITH_SAME_FLAGS,
     /// Only revisions: the cluster has begun empty, and counts from 1 again.
     BEGUN_EMPTY,
     /// Only revisions: a disk is replaced by a copy from a history that was given up, and a watcher
@@ -51,8 +51,8 @@ final class LifeExcuses {
 
     private boolean losesWrites() {
       return switch (this) {
-        case GIVEN_UP, TOLD_NEW, UNKNOWN_MEMBER, OLDER_COPY, FLAG_REMOVED, LOST_NOTE -> true;
-        case TWIN, BEGUN_EMPTY, COPY_OF_OTHER_HISTORY, NO_TRACE, MANUAL_BUMP -> false;
+        case GIVEN_UP, QUORUM_WIPED_WITH_STATE_NEW, UNKNOWN_MEMBER, OLDER_COPY, FLAG_REMOVED, DECLARED_RESTORE_REPEATED -> true;
+        case SECOND_CLUSTER_WITH_SAME_FLAGS, BEGUN_EMPTY, COPY_OF_OTHER_HISTORY, NO_TRACE, MANUAL_BUMP -> false;
       };
     }
   }
@@ -134,12 +134,12 @@ final class LifeExcuses {
     return useFirst(each -> {
       var beginning = each.beginning;
       return switch (each.excuse) {
-        case GIVEN_UP, TWIN, BEGUN_EMPTY -> false;
+        case GIVEN_UP, SECOND_CLUSTER_WITH_SAME_FLAGS, BEGUN_EMPTY -> false;
         case COPY_OF_OTHER_HISTORY ->
             beginning.state.sharesHistory(now.write)
                 != beginning.state.sharesHistory(earlier.write);
         case NO_TRACE, MANUAL_BUMP -> beginning.reuses(now, earlier);
-        case TOLD_NEW, UNKNOWN_MEMBER, OLDER_COPY, FLAG_REMOVED, LOST_NOTE ->
+        case QUORUM_WIPED_WITH_STATE_NEW, UNKNOWN_MEMBER, OLDER_COPY, FLAG_REMOVED, DECLARED_RESTORE_REPEATED ->
             beginning.reuses(now, earlier)
                 || (!follows && beginning.parts(now.write, earlier.write));
       };

@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import sampo.config.RestoreSettings;
 import sampo.raft.Lineage;
-import sampo.startup.Backups;
+import sampo.startup.BackupDirContents;
 import sampo.startup.DataState;
 import sampo.startup.MemberRecord;
 
@@ -149,10 +149,10 @@ final class LifeLocation {
                 note -> timelines.stream().anyMatch(each -> each.end.toMillis() > note.millis));
   }
 
-  Backups read(RestoreSettings restore) {
+  BackupDirContents read(RestoreSettings restore) {
     if (!isReadable) {
-      return new Backups(
-          Backups.Status.UNREADABLE,
+      return new BackupDirContents(
+          BackupDirContents.Status.UNREADABLE,
           name,
           isBucket,
           "denied",
@@ -163,8 +163,8 @@ final class LifeLocation {
           false);
     }
     long newest = find("").map(each -> each.end.timeline()).orElse(0L);
-    return new Backups(
-        Backups.Status.READ,
+    return new BackupDirContents(
+        BackupDirContents.Status.READ,
         name,
         isBucket,
         newest == 0 && !timelines.isEmpty() ? "the newest state is ambiguous" : "",

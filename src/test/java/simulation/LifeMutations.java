@@ -128,7 +128,7 @@ final class LifeMutations {
         of(
             "a second restore uses the revisions of the first",
             Property.FRESH_REVISIONS,
-            STARTUP + "Backups",
+            STARTUP + "BackupDirContents",
             "MemberRecord::revision",
             "_ -> 0"),
         of(

@@ -16,10 +16,10 @@ import sampo.api.ask.AskProtocol;
 import sampo.config.Identity;
 import sampo.config.InitialCluster;
 import sampo.config.Settings.ClusterState;
-import sampo.startup.Backups;
+import sampo.startup.BackupDirContents;
 import sampo.startup.Decision;
 import sampo.startup.Disk;
-import sampo.startup.Machine;
+import sampo.startup.StartupEnvironment;
 import sampo.startup.MemberRecord;
 import sampo.startup.Standing;
 import sampo.startup.Startup;
@@ -27,7 +27,7 @@ import sampo.startup.StartupFlags;
 
 /// Runs the shipped [Startup] in a [Life]. It stands in for `MemberStartup`, `PeerSurvey` and
 /// `LocalMachine`, and must change with them.
-final class LifeStartup implements Machine {
+final class LifeStartup implements StartupEnvironment {
 
   static final long BUMP = 1_000_000_000;
 
@@ -209,8 +209,8 @@ final class LifeStartup implements Machine {
   }
 
   @Override
-  public Backups readBackups() {
-    return host.location == null ? Backups.NONE : host.location.read(flags.restore());
+  public BackupDirContents readBackups() {
+    return host.location == null ? BackupDirContents.NONE : host.location.read(flags.restore());
   }
 
   @Override

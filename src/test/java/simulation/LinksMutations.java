@@ -24,7 +24,7 @@ final class LinksMutations {
                 Property.LEADERSHIP_SETTLES,
                 new Mutation.Edit("actors.Leader", "transfer.startElection();", ""),
                 new Mutation.Edit(
-                    "actors.Leader", "Follower.standingLate(", "Follower.withoutLeader(")),
+                    "actors.Leader", "Follower.withDelayedElection(", "Follower.withoutLeader(")),
             Mutation.of(
                 "priority returns to a member whose links lose entries",
                 Property.LEADERSHIP_SETTLES,

@@ -94,7 +94,7 @@ final class SpaceMutations {
         Mutation.of(
             "a retention without ages begins at zero",
             Property.EXPIRED_HISTORY_YIELDS,
-            "sampo.service.space.Retention",
+            "sampo.service.space.CompactionRetention",
             "Math.max(expired, recorded)",
             "expired"));
   }

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import process.fixture.AgeKey;
 import sampo.backup.file.EtcdBackup;
 import sampo.monitoring.insight.BackupState.AutoRestore;
-import sampo.startup.Machine;
+import sampo.startup.StartupEnvironment;
 import sampo.startup.MemberRecord;
 
 /// The evidence that a member without data finds in its backup location, and its check beforehand.
@@ -67,7 +67,7 @@ final class BackupLocationTest {
     String key = "--backup-recipient=" + AgeKey.generate(folder.resolve("key")).recipient();
     saved
         .reader(key, "--initial-cluster-token=t")
-        .reserve(new Machine.NewCluster(-7, BUMP), many, false);
+        .reserve(new StartupEnvironment.NewCluster(-7, BUMP), many, false);
     assertThat(records())
         .containsExactly(
             new MemberRecord(-7, MemberRecord.hash("t"), many, Set.of(), BUMP, saved.millis()));
@@ -80,7 +80,7 @@ final class BackupLocationTest {
   @ValueSource(booleans = {true, false})
   void theRecordFollowsTheConfirmedMembersWhateverTheClockShows(boolean deletes) throws Exception {
     var recorder = recorder(saved.found(7, "--backup-delete=" + deletes), "etcd-cluster");
-    saved.reader().reserve(new Machine.NewCluster(7, BUMP), addresses, false);
+    saved.reader().reserve(new StartupEnvironment.NewCluster(7, BUMP), addresses, false);
     recorder.tick();
     saved.now = saved.now.minusSeconds(3);
     addresses = Set.of("a:1", "b:1");

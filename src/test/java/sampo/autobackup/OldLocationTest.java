@@ -22,7 +22,7 @@ import sampo.backup.archive.Candidate;
 import sampo.backup.archive.Restorable;
 import sampo.backup.archive.UncertainTimelineException;
 import sampo.cli.Commands;
-import sampo.startup.Machine;
+import sampo.startup.StartupEnvironment;
 
 /// A location keeps its meaning and its cost, however many elections, files and recoveries it has
 /// seen.
@@ -112,7 +112,7 @@ final class OldLocationTest {
     var next = saved.restore(8, saved.save(old), BUMP);
     assertThatThrownBy(() -> remove(timeline(old))).hasMessageContaining("may still run");
     for (long cluster : List.of(7, 8)) {
-      saved.reader().reserve(new Machine.NewCluster(cluster, 1), Set.of("a:1"), false);
+      saved.reader().reserve(new StartupEnvironment.NewCluster(cluster, 1), Set.of("a:1"), false);
     }
     List<String> before = saved.files("");
     assertThat(timelines()).containsOnlyOnce("can be removed");
@@ -139,7 +139,7 @@ final class OldLocationTest {
   void aRestoreBelowKnownRevisionsNamesTheLeastSafeOne() throws Exception {
     Path backup = saved.save(saved.found(7));
     assertThat(restore(saved.directory, 0)).doesNotContain("--min-revision");
-    saved.reader().reserve(new Machine.NewCluster(8, BUMP + 3), Set.of("a:1"), false);
+    saved.reader().reserve(new StartupEnvironment.NewCluster(8, BUMP + 3), Set.of("a:1"), false);
     assertThat(restore(saved.directory, 0)).contains("--min-revision=2000000003");
     assertThat(restore(backup, 0)).contains("--min-revision=2000000003");
     assertThat(restore(backup, 2 * BUMP + 3))

@@ -19,8 +19,8 @@ import process.fixture.Folders;
 import sampo.backup.destination.Mount;
 import sampo.cli.Commands;
 import sampo.monitoring.insight.BackupState.Access;
-import sampo.startup.Backups;
-import sampo.startup.Machine;
+import sampo.startup.BackupDirContents;
+import sampo.startup.StartupEnvironment;
 
 /// A location that cannot be read, or is on the wrong disk, is reported as unknown and not as
 /// empty.
@@ -121,8 +121,8 @@ final class UnusableLocationTest {
     assumeThat(new ProcessBuilder("mkfifo", saved.directory.toString()).start().waitFor()).isZero();
     var location = new BackupLocation(saved.settings(), saved, Duration.ofMillis(50));
     try {
-      assertThat(location.read().status()).isEqualTo(Backups.Status.UNREADABLE);
-      assertThatThrownBy(() -> location.reserve(new Machine.NewCluster(7, 1), Set.of("a:1"), false))
+      assertThat(location.read().status()).isEqualTo(BackupDirContents.Status.UNREADABLE);
+      assertThatThrownBy(() -> location.reserve(new StartupEnvironment.NewCluster(7, 1), Set.of("a:1"), false))
           .hasMessageContaining("no response");
     } finally {
       new RandomAccessFile(saved.directory.toFile(), "rw").close();

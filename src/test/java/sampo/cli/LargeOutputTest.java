@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 import sampo.SampoNode;
 import sampo.cli.connect.ClientOptions;
-import sampo.cli.connect.Keys;
+import sampo.cli.connect.KeySelection;
 import sampo.cli.kv.RangeChunks;
 import sampo.cli.output.FieldsOutput;
 import sampo.cli.output.JsonOutput;
@@ -72,7 +72,7 @@ final class LargeOutputTest {
 
   private static RangeRequest.Builder prefix(String prefix) {
     var key = RawText.bytes(prefix);
-    return RangeRequest.newBuilder().setKey(key).setRangeEnd(Keys.afterPrefix(key));
+    return RangeRequest.newBuilder().setKey(key).setRangeEnd(KeySelection.afterPrefix(key));
   }
 
   @Test

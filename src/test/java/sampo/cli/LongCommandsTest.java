@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import sampo.SampoNode;
 import sampo.cli.RunInJvm.Ran;
-import sampo.cli.connect.Keys;
+import sampo.cli.connect.KeySelection;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.RangeResponse;
@@ -46,7 +46,7 @@ final class LongCommandsTest {
   private RangeResponse below(String prefix) {
     var start = ByteString.copyFromUtf8(prefix);
     return node.kv()
-        .range(RangeRequest.newBuilder().setKey(start).setRangeEnd(Keys.afterPrefix(start)).build())
+        .range(RangeRequest.newBuilder().setKey(start).setRangeEnd(KeySelection.afterPrefix(start)).build())
         .join();
   }
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import process.fixture.Processes;
 import process.fixture.Program;
 import sampo.SampoNode;
-import sampo.cli.connect.Keys;
+import sampo.cli.connect.KeySelection;
 import sampo.cli.text.RawText;
 import sampo.etcd.etcdserverpb.DeleteRangeRequest;
 import sampo.etcd.etcdserverpb.LeaseGrantRequest;
@@ -95,7 +95,7 @@ final class SignalsTest {
   }
 
   private long keys(String prefix) {
-    var range = Keys.range(RawText.bytes(prefix), null, true, false);
+    var range = KeySelection.range(RawText.bytes(prefix), null, true, false);
     var request = RangeRequest.newBuilder().setKey(range.first()).setRangeEnd(range.end());
     return node.kv().range(request.build()).join().getCount();
   }

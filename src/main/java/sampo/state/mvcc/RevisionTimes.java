@@ -14,7 +14,7 @@ import sampo.history.HistoryException;
 import sampo.history.Moment;
 import sampo.history.OpenMark;
 import sampo.history.TimeMark;
-import sampo.history.Timeline;
+import sampo.history.RevisionFinder;
 import sampo.history.WallClock;
 import sampo.storage.Backend;
 
@@ -130,14 +130,14 @@ public final class RevisionTimes {
         TimeMark.of(Arrays.copyOfRange(value, Long.BYTES, value.length)));
   }
 
-  /// The revision at a moment; see [Timeline#find].
+  /// The revision at a moment; see [RevisionFinder#find].
   ///
   /// @param now a reading of [WallClock#SYSTEM]
-  public Timeline.Found find(Moment moment, ClockReading now) {
+  public RevisionFinder.Found find(Moment moment, ClockReading now) {
     // The revision is read first, so the marks are at least as new.
     long current = revision.getAsLong();
     var marks = new Marks();
-    return new Timeline(marks, marks.steps(), current)
+    return new RevisionFinder(marks, marks.steps(), current)
         .find(moment, now, now.stepped() - steppedAtNewest);
   }
 
@@ -157,7 +157,7 @@ public final class RevisionTimes {
   }
 
   /// The revisions between two samples get the time of the later one, so none seems too old.
-  private Timeline samplesBackTo(long millis) {
+  private RevisionFinder samplesBackTo(long millis) {
     long current = revision.getAsLong();
     OpenMark last = newest;
     var samples = new ArrayDeque<TimeMark>(last.number() < 0 ? List.of() : List.of(last.mark()));
@@ -171,7 +171,7 @@ public final class RevisionTimes {
       samples.addFirst(samples.removeFirst().following(earlier));
       samples.addFirst(earlier);
     }
-    return Timeline.of(samples, current);
+    return RevisionFinder.of(samples, current);
   }
 
   /// The mark that contains a revision; null if its time is not recorded.

@@ -155,7 +155,7 @@ final class AutoCompactionTest {
       }
       var setting = new AutoCompaction.Periodic(Duration.ofMinutes(3));
       var retention =
-          new Retention(
+          new CompactionRetention(
               setting,
               new StoredAges(directory),
               Runnable::run,

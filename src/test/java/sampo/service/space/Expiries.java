@@ -6,7 +6,7 @@ import java.util.List;
 import sampo.config.AutoCompaction;
 import sampo.state.mvcc.View;
 
-/// Runs [Retention] with a file of ages, in virtual time, for tests of other packages.
+/// Runs [CompactionRetention] with a file of ages, in virtual time, for tests of other packages.
 public final class Expiries {
 
   private static final Duration RETENTION = Duration.ofMinutes(2);
@@ -22,7 +22,7 @@ public final class Expiries {
     for (var time = RETENTION.dividedBy(10);
         time.compareTo(RETENTION) <= 0;
         time = time.plusMillis(100)) {
-      var retention = new Retention(setting, () -> text, Runnable::run, () -> 0, view, 0);
+      var retention = new CompactionRetention(setting, () -> text, Runnable::run, () -> 0, view, 0);
       retention.tick(view, time.toNanos());
       if (retention.expired() > last) {
         last = retention.expired();

@@ -281,14 +281,14 @@ final class CopyTest extends ImportFixture {
     assertThat(target.state()).isEqualTo(source.state());
   }
 
-  private static Endpoints enableAuthentication(TestCluster cluster) {
+  private static ClusterEndpoints enableAuthentication(TestCluster cluster) {
     cluster.addUser("root");
     cluster.addRole("root");
     cluster.grantRole("root", "root");
     var _ = cluster.auth.authEnable(AuthEnableRequest.getDefaultInstance());
     var plain = new Traffic().to(cluster.endpoint);
     var dial = new Dial(null, new Login("root", "pw"));
-    return new Endpoints(plain.members(), dial, plain.timeout());
+    return new ClusterEndpoints(plain.members(), dial, plain.timeout());
   }
 
   /// Writes what release 0.2.0 leaves: a lease for each run, and leases with shortened TTLs.

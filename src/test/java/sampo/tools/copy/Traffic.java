@@ -29,8 +29,8 @@ final class Traffic implements ClientInterceptor {
 
   Duration timeout = Duration.ofSeconds(30);
 
-  Endpoints to(String... members) {
-    return new Endpoints(List.of(members), new Dial(null, null, "--", List.of(this)), timeout);
+  ClusterEndpoints to(String... members) {
+    return new ClusterEndpoints(List.of(members), new Dial(null, null, "--", List.of(this)), timeout);
   }
 
   @Override

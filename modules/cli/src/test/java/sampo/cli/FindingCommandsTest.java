@@ -31,7 +31,7 @@ import sampo.monitoring.insight.Finding;
 import sampo.monitoring.insight.Health;
 import sampo.monitoring.insight.LimitedPrefix;
 import sampo.monitoring.insight.Load;
-import sampo.monitoring.insight.Machine;
+import sampo.monitoring.insight.MemberSite;
 import sampo.monitoring.insight.Room;
 import sampo.monitoring.insight.Silence;
 import sampo.raft.impairment.Impairment;
@@ -62,7 +62,7 @@ final class FindingCommandsTest {
 
   private static final Pattern IN_TEXT = Pattern.compile("run `([^`]+)`");
 
-  private static List<Finding> ofMember(Machine machine) {
+  private static List<Finding> ofMember(MemberSite machine) {
     var found = new Diagnosis("m1", machine);
     var room = new Room(7, List.of(), _ -> 0, _ -> 0);
     found.leader(false, List.of());
@@ -105,12 +105,12 @@ final class FindingCommandsTest {
     return found.findings();
   }
 
-  private static List<Finding> ofInit(Machine machine) {
+  private static List<Finding> ofInit(MemberSite machine) {
     return ofMember(machine).stream().filter(one -> one.toString().contains("sampo init")).toList();
   }
 
   /// Members that differ in everything.
-  private static ClusterDiagnosis.Answer member(int number, Machine machine, String setup) {
+  private static ClusterDiagnosis.Answer member(int number, MemberSite machine, String setup) {
     var json =
         """
         {member: m%1$d, id: '%1$d', cluster: c, term: %1$d, leader: '%1$d', sampoVersion: '%1$d',
@@ -123,7 +123,7 @@ final class FindingCommandsTest {
     return new ClusterDiagnosis.Answer(new Gson().fromJson(json, Health.class), 9000L * number);
   }
 
-  private static List<Finding> ofCluster(Machine machine) {
+  private static List<Finding> ofCluster(MemberSite machine) {
     var first = member(1, machine, "{secrets: [a, b], failedHandshakes: []}");
     var second = member(2, machine, "{secrets: [c], failedHandshakes: []}");
     Contact unknown = new Contact.Silent("[::1]:1", "", new Silence("", Silence.Kind.REJECTS, ""));
@@ -133,9 +133,9 @@ final class FindingCommandsTest {
         .toList();
   }
 
-  private static List<Finding> all(Machine.Kind kind, boolean isOfInit) {
+  private static List<Finding> all(MemberSite.Kind kind, boolean isOfInit) {
     var file = isOfInit ? FILE.toString() : "";
-    var machine = new Machine(kind, "10.0.0.1", "sampo", "", 42, file, isOfInit, "/data");
+    var machine = new MemberSite(kind, "10.0.0.1", "sampo", "", 42, file, isOfInit, "/data");
     return Stream.concat(ofMember(machine).stream(), ofCluster(machine).stream()).toList();
   }
 
@@ -147,14 +147,14 @@ final class FindingCommandsTest {
       ID.matcher(Files.readString(source)).results().forEach(id -> ids.add(id.group(1)));
     }
     assertThat(ids).hasSizeGreaterThan(45);
-    assertThat(all(Machine.Kind.PROCESS, false)).extracting(Finding::id).containsAll(ids);
+    assertThat(all(MemberSite.Kind.PROCESS, false)).extracting(Finding::id).containsAll(ids);
     assertThat(Files.readString(Path.of("docs/reference/findings.md")))
         .contains(ids.stream().map(id -> "`" + id + "`").toList());
   }
 
   @ParameterizedTest
   @EnumSource
-  void onlyACommandThatEndsItsFindingAndGivesNothingUpStandsAlone(Machine.Kind kind) {
+  void onlyACommandThatEndsItsFindingAndGivesNothingUpStandsAlone(MemberSite.Kind kind) {
     assertThat(Stream.concat(all(kind, true).stream(), all(kind, false).stream()))
         .filteredOn(one -> !one.command().isEmpty())
         .map(Finding::id)
@@ -163,7 +163,7 @@ final class FindingCommandsTest {
 
   @ParameterizedTest
   @EnumSource
-  void eachCommandCanBePasted(Machine.Kind kind) throws Exception {
+  void eachCommandCanBePasted(MemberSite.Kind kind) throws Exception {
     var commands = new TreeSet<String>();
     for (var one : Stream.concat(all(kind, true).stream(), all(kind, false).stream()).toList()) {
       commands.add(one.command());
@@ -174,7 +174,7 @@ final class FindingCommandsTest {
         .noneMatch(Pattern.compile("[ =][A-Z-]{3,}\\d?( |$)").asPredicate());
     // The script installs a service.
     assertThat(commands.stream().anyMatch(one -> one.matches(".*--renew && scp .* m3/install")))
-        .isEqualTo(kind == Machine.Kind.SYSTEMD);
+        .isEqualTo(kind == MemberSite.Kind.SYSTEMD);
     var calls = calls(String.join("\n", commands).replaceAll("<\\S+/root-password", ""));
     assertThat(calls)
         .filteredOn(words -> words.getFirst().equals("init"))
@@ -190,11 +190,11 @@ final class FindingCommandsTest {
 
   @Test
   void aCommandThatGivesSomethingUpSaysSo() {
-    assertThat(all(Machine.Kind.SYSTEMD, true))
+    assertThat(all(MemberSite.Kind.SYSTEMD, true))
         .filteredOn(one -> one.text().contains("sampo compaction"))
         .hasSize(3)
         .allMatch(one -> one.text().contains("delete the history before revision 7"));
-    assertThat(all(Machine.Kind.SYSTEMD, true))
+    assertThat(all(MemberSite.Kind.SYSTEMD, true))
         .filteredOn(one -> one.text().contains("user passwd"))
         .isNotEmpty()
         .allMatch(one -> one.text().contains("the present one can no longer log in"));
@@ -204,10 +204,10 @@ final class FindingCommandsTest {
   /// host.
   @ParameterizedTest
   @EnumSource
-  void onlyTheProcessOfAUnitIsChangedByItsId(Machine.Kind kind) {
-    assertThat(ofMember(new Machine(kind, "host", "sampo", "", 1, "", false, "")))
+  void onlyTheProcessOfAUnitIsChangedByItsId(MemberSite.Kind kind) {
+    assertThat(ofMember(new MemberSite(kind, "host", "sampo", "", 1, "", false, "")))
         .filteredOn(one -> (one.command() + one.text()).matches(".*(prlimit|command raises).*"))
-        .hasSize(kind == Machine.Kind.SYSTEMD ? 1 : 0);
+        .hasSize(kind == MemberSite.Kind.SYSTEMD ? 1 : 0);
   }
 
   /// The words of each call of `sampo`. No program runs: bash finds none, and only reads the

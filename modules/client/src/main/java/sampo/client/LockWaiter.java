@@ -15,7 +15,7 @@ import sampo.etcd.LockRecipe;
 import sampo.util.threads.Failures;
 import sampo.util.threads.Waits;
 
-/// The place of a [LockCall] in the queue of a lock or an election ([LockRecipe]): a state machine
+/// The place of a [LockCall] in the queue of a lock or an election ([sampo.etcd.LockRecipe]): a state machine
 /// with the transitions of [PlaceState]. Thread-safe.
 ///
 /// Only [#fire] changes the state, and [#begin] starts the work of each new one. [QueueWrites] has
@@ -32,9 +32,16 @@ final class LockWaiter implements Place {
   private final QueueWrites writes;
   private final TurnSearch search;
 
-  private final CompletableFuture<Void> turn = new CompletableFuture<>();
+  /// Completes when the lock is acquired, and fails when the wait ends without it.
+  private final CompletableFuture<Void> acquired = new CompletableFuture<>();
+
+  /// See [#lost()].
   private final CompletableFuture<Void> lost = new CompletableFuture<>();
+
+  /// The result of [#release]: it fails if the key could not be deleted.
   private final CompletableFuture<Void> released = new CompletableFuture<>();
+
+  /// Completes when the session no longer counts this place, for whatever reason. It never fails.
   private final CompletableFuture<Void> gone = new CompletableFuture<>();
 
   /// The lock of this object guards these three. Nothing else runs under it.
@@ -65,10 +72,10 @@ final class LockWaiter implements Place {
                       + " wait for each other instead")
                   .formatted(queue.name())));
     }
-    turn.whenComplete((had, failure) -> search.end());
+    acquired.whenComplete((had, failure) -> search.end());
     call.waitsAs(this);
     vacant.thenRun(this::enter);
-    return turn;
+    return acquired;
   }
 
   private void fire(Event event) {
@@ -91,20 +98,20 @@ final class LockWaiter implements Place {
   private void begin(PlaceState next, PlaceState before) {
     switch (next) {
       case NEW, CANCELLED -> {}
-      case ENTERING -> writes.create().whenComplete(this::entered);
-      case WAITING -> proceed(search.start(entry()).thenCompose(this::claim));
-      case HELD -> turn.complete(null);
-      case EXPIRED -> tellLoss();
+      case ENTERING -> writes.create().whenComplete(this::onKeyCreated);
+      case WAITING -> failIfFails(search.start(entry()).thenCompose(this::claim));
+      case HELD -> acquired.complete(null);
+      case EXPIRED -> notifyOfLoss();
       case DELETED -> {
         if (before == PlaceState.HELD) {
-          tellLoss();
+          notifyOfLoss();
         } else {
           session.countLoss();
         }
         session.explainDeletion(this).thenRun(() -> fire(Event.FINISHED));
       }
-      case WITHDRAWING -> writes.withdraw(entry()).whenComplete(this::deleted);
-      case RELEASING -> writes.release(entry()).whenComplete(this::deleted);
+      case WITHDRAWING -> writes.withdraw(entry()).whenComplete(this::onOwnDeletion);
+      case RELEASING -> writes.release(entry()).whenComplete(this::onOwnDeletion);
       case GONE -> {
         leaveSession();
         released.complete(null);
@@ -120,7 +127,7 @@ final class LockWaiter implements Place {
     }
   }
 
-  private void entered(QueueWrites.@Nullable Outcome outcome, @Nullable Throwable failure) {
+  private void onKeyCreated(QueueWrites.@Nullable Outcome outcome, @Nullable Throwable failure) {
     if (outcome instanceof QueueWrites.Entry created) {
       synchronized (this) {
         entry = created;
@@ -142,17 +149,17 @@ final class LockWaiter implements Place {
           .claim(entry(), this::isWaiting)
           .thenAccept(exists -> {
             if (exists) {
-              take(free.seen());
+              acquire(free.seen());
             } else {
-              keyGone();
+              reenterOrFail();
             }
           });
     }
-    keyGone();
+    reenterOrFail();
     return CompletableFuture.completedStage(null);
   }
 
-  private void take(long seen) {
+  private void acquire(long seen) {
     if (session.isAlive()) {
       fire(Event.TURN);
       session.held().add(this, seen);
@@ -161,7 +168,7 @@ final class LockWaiter implements Place {
     }
   }
 
-  private void keyGone() {
+  private void reenterOrFail() {
     if (entry().isShared()) {
       enter();
     } else {
@@ -169,7 +176,7 @@ final class LockWaiter implements Place {
     }
   }
 
-  private void deleted(QueueWrites.@Nullable Deletion outcome, @Nullable Throwable failure) {
+  private void onOwnDeletion(QueueWrites.@Nullable Deletion outcome, @Nullable Throwable failure) {
     if (outcome == QueueWrites.Deletion.MISSING && session.isAlive()) {
       fire(Event.KEY_MISSING);
       return;
@@ -181,7 +188,7 @@ final class LockWaiter implements Place {
     fire(Event.FINISHED);
   }
 
-  private void proceed(CompletionStage<?> step) {
+  private void failIfFails(CompletionStage<?> step) {
     step.whenComplete((done, failure) -> {
       if (failure != null) {
         fail(failure);
@@ -194,12 +201,12 @@ final class LockWaiter implements Place {
     if (InnerClient.isLeaseGone(cause)) {
       session.expire();
     }
-    if (turn.completeExceptionally(session.isAlive() ? cause : session.endedFailure())) {
+    if (acquired.completeExceptionally(session.isAlive() ? cause : session.endedFailure())) {
       fire(Event.GIVE_UP);
     }
   }
 
-  private void tellLoss() {
+  private void notifyOfLoss() {
     session.countLoss();
     lost.complete(null);
   }
@@ -212,7 +219,7 @@ final class LockWaiter implements Place {
   /// Ends the wait, or tells the owner of its loss.
   void sessionEnded() {
     leaveSession();
-    fire(turn.completeExceptionally(session.endedFailure()) ? Event.GIVE_UP : Event.SESSION_ENDED);
+    fire(acquired.completeExceptionally(session.endedFailure()) ? Event.GIVE_UP : Event.SESSION_ENDED);
   }
 
   /// The clock can end a session before its timer does.
@@ -232,7 +239,7 @@ final class LockWaiter implements Place {
   /// Leaves the queue for a caller that will never use the lock. A second call has no effect.
   void giveUp() {
     fire(Event.GIVE_UP);
-    turn.cancel(false);
+    acquired.cancel(false);
   }
 
   /// Leaves the queue for an owner. A second call has no effect.

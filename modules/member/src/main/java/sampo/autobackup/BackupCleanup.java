@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sampo.backup.archive.Keep;
-import sampo.backup.archive.Retention;
+import sampo.backup.archive.BackupRetention;
 import sampo.monitoring.metrics.Metrics;
 
-/// Deletes the files that [Retention] chooses. A failure is a warning of its own: it stops no
+/// Deletes the files that [BackupRetention] chooses. A failure is a warning of its own: it stops no
 /// backup, and the other files are still tried.
 ///
 /// One thread calls [#plan] and [#tick]. The other methods are thread-safe.
@@ -29,7 +29,7 @@ final class BackupCleanup {
 
   private final Keep keep;
   private final BackupDirectory directory;
-  private final Deque<Retention.Deletion> waiting = new ArrayDeque<>();
+  private final Deque<BackupRetention.Deletion> waiting = new ArrayDeque<>();
   private final LongAdder failures = new LongAdder();
   private long plannedAttempts;
 
@@ -63,7 +63,7 @@ final class BackupCleanup {
   /// what fills the disk.
   ///
   /// @param attempts the number of backups that were saved or have failed
-  void plan(Retention retention, long attempts, Instant now) {
+  void plan(BackupRetention retention, long attempts, Instant now) {
     boolean isRetry = failed != null && Duration.between(failed, now).abs().compareTo(RETRY) >= 0;
     boolean expires = attempts != plannedAttempts || (isRetry && attempts > 0);
     if (!keep.deletes() || !(expires || isRetry || (failed == null && waiting.isEmpty()))) {
@@ -80,7 +80,7 @@ final class BackupCleanup {
 
   void tick(Instant now) {
     for (int i = 0; i < PER_TICK && !waiting.isEmpty(); i++) {
-      Retention.Deletion file = waiting.remove();
+      BackupRetention.Deletion file = waiting.remove();
       try {
         directory.delete(file.name());
         for (String label : file.labels()) {

@@ -17,7 +17,7 @@ import sampo.backup.archive.Label;
 import sampo.backup.archive.MemberFiles;
 import sampo.backup.archive.Restorable;
 import sampo.backup.archive.Restorable.Problem;
-import sampo.backup.archive.Retention;
+import sampo.backup.archive.BackupRetention;
 import sampo.backup.archive.SavedBackup;
 import sampo.config.BackupSettings;
 import sampo.monitoring.insight.BackupState.Access;
@@ -264,7 +264,7 @@ final class BackupHealth {
     long chain = progress == null ? -1 : progress.chain();
     boolean hasLost = result.problem() == Problem.NONE && restorable.problem() != Problem.NONE;
     gaps.add(Math.max(chain - Math.max(0, result.chain), hasLost && result.chain >= 0 ? 1 : 0));
-    var retention = new Retention(all, lineage);
+    var retention = new BackupRetention(all, lineage);
     boolean wantsBackup = wantsBackup(restorable.backup(), all, retention);
     result = new Result(restorable, attempts, chain, own.oldestMillis(), wantsBackup);
     access = disk == null || disk.failure().isEmpty() ? Access.READ : Access.UNMOUNTED;
@@ -309,7 +309,7 @@ final class BackupHealth {
     }
   }
 
-  private boolean wantsBackup(@Nullable SavedBackup base, MemberFiles all, Retention retention) {
+  private boolean wantsBackup(@Nullable SavedBackup base, MemberFiles all, BackupRetention retention) {
     if (base == null) {
       return false;
     }

@@ -26,9 +26,9 @@ import sampo.config.BackupSettings;
 import sampo.config.RestoreSettings;
 import sampo.config.Settings;
 import sampo.history.HistoryException;
-import sampo.startup.Backups;
+import sampo.startup.BackupDirContents;
 import sampo.startup.DataState;
-import sampo.startup.Machine;
+import sampo.startup.StartupEnvironment;
 import sampo.startup.MemberRecord;
 import sampo.storage.IoFailure;
 import sampo.util.threads.Threads;
@@ -49,7 +49,7 @@ public final class BackupLocation {
   /// @param failure why no state can be restored; null if one can, or there is no backup
   /// @param timelines all of them, also those that were given up
   record Reading(
-      Backups backups,
+      BackupDirContents backups,
       Declaration.Use use,
       @Nullable Exception failure,
       List<Timelines.Entry> timelines) {
@@ -105,9 +105,9 @@ public final class BackupLocation {
         : ". If the backups are encrypted: the key " + declared.identity() + " does not exist";
   }
 
-  /// See [Machine#readBackups].
-  public Backups read() {
-    return backups.location() == null ? Backups.NONE : read(false).backups;
+  /// See [StartupEnvironment#readBackups].
+  public BackupDirContents read() {
+    return backups.location() == null ? BackupDirContents.NONE : read(false).backups;
   }
 
   /// @param isRunning whether a running member checks what it would find without its data
@@ -129,8 +129,8 @@ public final class BackupLocation {
       return choose(destination, Timelines.list(destination, isRunning), records, keys, badKey);
     } catch (IOException | IllegalArgumentException unreadable) {
       var found =
-          new Backups(
-              Backups.Status.UNREADABLE,
+          new BackupDirContents(
+              BackupDirContents.Status.UNREADABLE,
               backups.absoluteLocation(),
               backups.folder() == null,
               IoFailure.text(unreadable),
@@ -194,8 +194,8 @@ public final class BackupLocation {
       failure = failed;
     }
     var found =
-        new Backups(
-            Backups.Status.READ,
+        new BackupDirContents(
+            BackupDirContents.Status.READ,
             backups.absoluteLocation(),
             backups.folder() == null,
             failure == null ? "" : failure.getMessage() + badKey,
@@ -249,8 +249,8 @@ public final class BackupLocation {
     return names;
   }
 
-  /// See [Machine#reserve].
-  public void reserve(Machine.NewCluster cluster, Set<String> addresses, boolean isDeclared)
+  /// See [StartupEnvironment#reserve].
+  public void reserve(StartupEnvironment.NewCluster cluster, Set<String> addresses, boolean isDeclared)
       throws IOException {
     if (backups.location() == null) {
       return;

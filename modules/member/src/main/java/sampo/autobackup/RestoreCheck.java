@@ -12,7 +12,7 @@ import sampo.backup.archive.UncertainTimelineException;
 import sampo.history.HistoryException;
 import sampo.monitoring.insight.BackupState;
 import sampo.monitoring.insight.BackupState.AutoRestore;
-import sampo.startup.Backups;
+import sampo.startup.BackupDirContents;
 import sampo.startup.DataState;
 import sampo.state.mvcc.Store;
 
@@ -89,7 +89,7 @@ final class RestoreCheck {
   }
 
   private Result resultOf(BackupLocation.Reading reading) {
-    Backups found = reading.backups();
+    BackupDirContents found = reading.backups();
     var kept = found.timelines().stream().filter(each -> each.clusterId() != 0).toList();
     if (reading.failure() instanceof UncertainTimelineException
         && location.isKeyElsewhere()

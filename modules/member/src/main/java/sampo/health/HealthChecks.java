@@ -33,11 +33,11 @@ import sampo.monitoring.insight.Delays;
 import sampo.monitoring.insight.Diagnosis;
 import sampo.monitoring.insight.FileDiagnosis;
 import sampo.monitoring.insight.Health;
-import sampo.monitoring.insight.History;
+import sampo.monitoring.insight.RecentMetrics;
 import sampo.monitoring.insight.Insight;
 import sampo.monitoring.insight.LastRecovery;
 import sampo.monitoring.insight.LimitedPrefix;
-import sampo.monitoring.insight.Machine;
+import sampo.monitoring.insight.MemberSite;
 import sampo.monitoring.insight.Room;
 import sampo.monitoring.metrics.Metrics;
 import sampo.raft.MemberId;
@@ -65,19 +65,19 @@ public final class HealthChecks {
 
   private final MemberComponents parts;
   private final Hub hub;
-  private final History history;
+  private final RecentMetrics history;
   private final Delays delays;
   private final Supplier<List<Member>> members;
   private final WaitingMembers waiting;
   private final Supplier<List<LimitedPrefix>> prefixes;
   private final DiskProbe probe;
   private final long started;
-  private final Supplier<Machine> machine;
+  private final Supplier<MemberSite> machine;
 
   public HealthChecks(
       MemberComponents parts,
       Hub hub,
-      History history,
+      RecentMetrics history,
       Delays delays,
       Supplier<List<Member>> members,
       WaitingMembers waiting,

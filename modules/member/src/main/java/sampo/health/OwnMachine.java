@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import sampo.config.HttpUrl;
 import sampo.config.Settings;
-import sampo.monitoring.insight.Machine;
+import sampo.monitoring.insight.MemberSite;
 import sampo.tls.CertificateSource;
 import sampo.tls.TlsSettings;
 
@@ -23,7 +23,7 @@ public final class OwnMachine {
 
   private OwnMachine() {}
 
-  public static Machine of(Settings settings) {
+  public static MemberSite of(Settings settings) {
     String host =
         settings.advertiseClientUrls().stream()
             .filter(url -> !isLocal(url) && !url.isWildcard())
@@ -33,7 +33,7 @@ public final class OwnMachine {
     String file = group(SETTINGS_FILE, System.getProperty("sun.java.command", ""), "");
     var certificate = file(settings.security().clients());
     var kind = kind(System.getenv());
-    return new Machine(
+    return new MemberSite(
         kind,
         host,
         switch (kind) {
@@ -52,15 +52,15 @@ public final class OwnMachine {
   }
 
   /// The chart sets `POD_NAME`, and Docker names the host of a container after its id.
-  private static Machine.Kind kind(Map<String, String> environment) {
+  private static MemberSite.Kind kind(Map<String, String> environment) {
     if (environment.containsKey("KUBERNETES_SERVICE_HOST") && environment.containsKey("POD_NAME")) {
-      return Machine.Kind.POD;
+      return MemberSite.Kind.POD;
     } else if (environment.containsKey("NOTIFY_SOCKET")) {
-      return Machine.Kind.SYSTEMD;
+      return MemberSite.Kind.SYSTEMD;
     }
     return environment.getOrDefault("HOSTNAME", "").matches("[0-9a-f]{12}")
-        ? Machine.Kind.CONTAINER
-        : Machine.Kind.PROCESS;
+        ? MemberSite.Kind.CONTAINER
+        : MemberSite.Kind.PROCESS;
   }
 
   /// The unit's file for a recovery, if it still exists and has given this process a variable that

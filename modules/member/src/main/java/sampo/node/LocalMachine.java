@@ -20,15 +20,15 @@ import sampo.config.Settings;
 import sampo.datadir.IdleDirectory;
 import sampo.raft.EntryId;
 import sampo.raft.Lineage;
-import sampo.startup.Backups;
+import sampo.startup.BackupDirContents;
 import sampo.startup.DataState;
 import sampo.startup.Decision;
 import sampo.startup.Disk;
-import sampo.startup.Machine;
+import sampo.startup.StartupEnvironment;
 import sampo.util.time.Time;
 
 /// The data directory, the backup location and the connections of a member that starts.
-final class LocalMachine implements Machine {
+final class LocalMachine implements StartupEnvironment {
 
   private static final Logger LOGGER = LoggerFactory.getLogger("sampo.node");
   private static final Duration TERMINATION = Duration.ofSeconds(30);
@@ -106,7 +106,7 @@ final class LocalMachine implements Machine {
   }
 
   @Override
-  public Backups readBackups() {
+  public BackupDirContents readBackups() {
     return location.read();
   }
 

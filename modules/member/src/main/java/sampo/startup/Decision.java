@@ -33,8 +33,9 @@ public sealed interface Decision {
   record Wait(Cause cause, List<String> members, String reason) implements Step {
     static final String NO_BOOTSTRAP = "waits, and bootstraps no empty cluster: ";
 
-    static Wait forOthers(List<String> members) {
-      return Cause.OTHERS.waits(members, "waits for the next step of %s", members);
+    /// @param step what they will do; the words before it are released, and scripts may match them
+    static Wait forOthers(List<String> members, String step) {
+      return Cause.OTHERS.waits(members, "waits for the next step of %s: to %s", members, step);
     }
   }
 

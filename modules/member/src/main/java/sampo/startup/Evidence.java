@@ -27,7 +27,7 @@ record Evidence(
     StartupFlags flags,
     Set<String> replicas,
     Disk disk,
-    Backups backups,
+    BackupDirContents backups,
     Map<String, Standing> responses,
     boolean isSilenceLong,
     Set<String> members) {
@@ -36,7 +36,7 @@ record Evidence(
       StartupFlags flags,
       Set<String> replicas,
       Disk disk,
-      Backups backups,
+      BackupDirContents backups,
       Map<String, Standing> responses,
       boolean isSilenceLong) {
     var known = new Evidence(flags, replicas, disk, backups, responses, isSilenceLong, Set.of());
@@ -196,24 +196,24 @@ record Evidence(
   StartupReport.Powers powers() {
     var restore = flags.restore();
     boolean isInitial = flags.state() == ClusterState.AUTO || flags.state() == ClusterState.NEW;
-    boolean helps =
+    boolean canRestore =
         flags.canRestore()
             && flags.state().joinsByItself()
             && (disk == Disk.Vacant.EMPTY || disk instanceof Disk.Inspected);
-    boolean restores = helps && (restoresNewest() || (restore.isOn() && isInitial));
+    boolean restores = canRestore && (restoresNewest() || (restore.isOn() && isInitial));
     return new StartupReport.Powers(
         isInitial && (disk == Disk.Vacant.EMPTY || disk == Disk.Vacant.REJECTED),
         restores,
-        helps,
+        canRestore,
         flags.isFirst(),
         restores && restore.isDeclared() ? restore.declaration() : "");
   }
 
   private StartupReport report(boolean claims) {
     Survivor survivor = flags.survivor();
-    var givesWay =
+    var heldData =
         survivor != null && disk instanceof Disk.Inspected data
-            ? new StartupReport.GivesWay(survivor, data.state(), data.isComplete())
+            ? new StartupReport.HeldData(survivor, data.state(), data.isComplete())
             : null;
     return new StartupReport(
         flags.name(),
@@ -221,7 +221,7 @@ record Evidence(
         named(),
         responses.keySet(),
         powers(),
-        givesWay,
+        heldData,
         backups,
         claims,
         disk instanceof Disk.Removed,
@@ -232,7 +232,7 @@ record Evidence(
   Standing.Waiting standing(boolean claims) {
     var report = report(claims);
     var powers = report.powers();
-    if (report.givesWay() instanceof StartupReport.GivesWay(var to, _, _)) {
+    if (report.heldData() instanceof StartupReport.HeldData(var to, _, _)) {
       return new Standing.Waiting(Intent.GIVES_WAY, to.clusterId(), to.name(), report);
     }
     if (claims || (powers.restores() && powers.isFirst())) {

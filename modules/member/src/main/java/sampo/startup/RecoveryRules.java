@@ -67,7 +67,7 @@ final class RecoveryRules {
   static boolean isWanted(Evidence evidence) {
     return evidence.reports().stream()
         .anyMatch(each ->
-            each.givesWay() != null
+            each.heldData() != null
                 || (each.powers().restores()
                     && (each.powers().bootstraps()
                         || each.backups().mayExist()
@@ -96,9 +96,12 @@ final class RecoveryRules {
     var claiming = evidence.those(StartupReport::claims);
     var unaware = evidence.those(each -> !isThis(each) && !each.asked().contains(flags.address()));
     if (!claiming.isEmpty()) {
-      return Wait.forOthers(claiming);
+      return Wait.forOthers(claiming, "begin the cluster, which this member then joins");
     }
-    String reason = "recovers the cluster once %s ask this member too".formatted(unaware);
+    String reason =
+        ("recovers the cluster once %s ask this member too whether it does so. They ask the members"
+                + " that their flags or data name; otherwise two could recover at once")
+            .formatted(unaware);
     return unaware.isEmpty() ? exclusive : new Wait(Cause.INITIAL_CLUSTER, unaware, reason);
   }
 
@@ -109,14 +112,14 @@ final class RecoveryRules {
     var unread =
         reports.stream()
             .filter(each ->
-                each.backups().status() != Backups.Status.READ
-                    && !(acceptsLoss && each.backups().status() == Backups.Status.UNREADABLE)
+                each.backups().status() != BackupDirContents.Status.READ
+                    && !(acceptsLoss && each.backups().status() == BackupDirContents.Status.UNREADABLE)
                     && !isReadElsewhere(each.backups()));
     return unread
         .max(Comparator.comparing(this::isThis))
         .map(each ->
-            each.backups().status() == Backups.Status.UNREAD
-                ? Wait.forOthers(List.of(each.address()))
+            each.backups().status() == BackupDirContents.Status.UNREAD
+                ? Wait.forOthers(List.of(each.address()), "read the backup location")
                 : Cause.LOCATION.waits(
                     List.of(each.address()),
                     NO_BOOTSTRAP + "at %s, %s may have backups, and cannot be read: %s",
@@ -125,12 +128,12 @@ final class RecoveryRules {
                     each.backups().problem()));
   }
 
-  private boolean isReadElsewhere(Backups backups) {
+  private boolean isReadElsewhere(BackupDirContents backups) {
     return backups.isBucket()
         && reports.stream()
             .map(StartupReport::backups)
             .anyMatch(each ->
-                each.status() == Backups.Status.READ && each.location().equals(backups.location()));
+                each.status() == BackupDirContents.Status.READ && each.location().equals(backups.location()));
   }
 
   private long firstRevision() {
@@ -184,17 +187,17 @@ final class RecoveryRules {
           survivors.stream().map(Survivor::toString).sorted().collect(Collectors.joining(" or ")),
           directories(true).toList());
     }
-    Survivor order = Objects.requireNonNull(named.get().holder.givesWay()).survivor();
-    if (!evidence.silent().isEmpty() && !(order.ignoresSilent() && evidence.isSilenceLong())) {
+    Survivor continueFrom = Objects.requireNonNull(named.get().holder.heldData()).survivor();
+    if (!evidence.silent().isEmpty() && !(continueFrom.ignoresSilent() && evidence.isSilenceLong())) {
       return Cause.SILENT.waits(
           evidence.silent(),
           "waits: %s continues alone once %s have started with --continue-from=%s, or without data:"
               + " until then they may be a quorum",
           name,
           evidence.silent(),
-          order);
+          continueFrom);
     }
-    if (order.acceptsLoss()) {
+    if (continueFrom.acceptsLoss()) {
       return doneBy(named.get().holder, new Decision.Continue(firstRevision()));
     }
     return unreadLocation(false).orElseGet(() -> continueFromNewest(named.get()));
@@ -202,7 +205,7 @@ final class RecoveryRules {
 
   private Stream<Holding> directories(boolean isComplete) {
     return reports.stream()
-        .filter(each -> each.givesWay() != null && each.givesWay().isComplete() == isComplete)
+        .filter(each -> each.heldData() != null && each.heldData().isComplete() == isComplete)
         .flatMap(each -> each.data().map(state -> new Holding(each, state)).stream());
   }
 
@@ -229,7 +232,7 @@ final class RecoveryRules {
                 each -> each.backups().timelines().stream().map(state -> new Holding(each, state)))
             .toList();
     Optional<Holding> archive =
-        archived.stream().filter(isAhead).max(newest(each -> each.powers().helps()));
+        archived.stream().filter(isAhead).max(newest(each -> each.powers().canRestore()));
     DataState chosen = archive.orElse(log).state;
     Optional<Holding> lost =
         Stream.concat(
@@ -241,7 +244,7 @@ final class RecoveryRules {
                         !each.state.sharesHistory(chosen) && each.state.conflictsWith(chosen)))
             .findFirst()
             .or(() ->
-                archive.filter(each -> !each.holder.powers().helps() || mayBeFork(each, log)));
+                archive.filter(each -> !each.holder.powers().canRestore() || mayBeFork(each, log)));
     if (lost.isPresent()) {
       return Cause.LOSS.waits(
           lost.get().at(),
@@ -347,7 +350,7 @@ final class RecoveryRules {
           members, NO_BOOTSTRAP + "%s declare different states", members);
     }
     if (!members.contains(flags.address())) {
-      return Wait.forOthers(members);
+      return Wait.forOthers(members, "restore the state that the flags declare");
     }
     RestoreSettings declared = flags.restore();
     boolean isFile = !declared.snapshot().isEmpty();
@@ -384,7 +387,7 @@ final class RecoveryRules {
       return bootstrapAlone();
     }
     Holding best = Collections.max(ends, newest(each -> each.powers().restores()));
-    Backups backups = best.holder.backups();
+    BackupDirContents backups = best.holder.backups();
     if (!best.holder.powers().restores() || (isThis(best.holder) && !evidence.restoresNewest())) {
       return newerElsewhere(best);
     }
@@ -425,7 +428,7 @@ final class RecoveryRules {
   static Wait noCluster(Evidence evidence) {
     var all = evidence.members();
     return evidence.reports().stream().anyMatch(each -> each.powers().bootstraps())
-        ? Wait.forOthers(List.copyOf(evidence.toAsk()))
+        ? Wait.forOthers(List.copyOf(evidence.toAsk()), "bootstrap the cluster")
         : Cause.RECOVERY_FLAGS.waits(all, "waits for its cluster, but none of %s has data", all);
   }
 

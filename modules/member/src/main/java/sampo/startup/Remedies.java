@@ -142,26 +142,26 @@ final class Remedies {
   // -- members with data
 
   /// The `--continue-from` that counts, which is that of the member that it names.
-  private Optional<Survivor> order() {
+  private Optional<Survivor> continueFrom() {
     return reports.stream()
         .flatMap(each ->
-            Stream.ofNullable(each.givesWay())
-                .map(StartupReport.GivesWay::survivor)
+            Stream.ofNullable(each.heldData())
+                .map(StartupReport.HeldData::survivor)
                 .filter(value -> value.name().equals(each.name())))
         .findFirst();
   }
 
-  private Remedy withSuffix(String purpose, Survivor order, boolean loss, boolean silent) {
+  private Remedy withSuffix(String purpose, Survivor continueFrom, boolean loss, boolean silent) {
     var value =
         new Survivor(
-            order.name(),
-            order.clusterId(),
-            loss || order.acceptsLoss(),
-            silent || order.ignoresSilent());
+            continueFrom.name(),
+            continueFrom.clusterId(),
+            loss || continueFrom.acceptsLoss(),
+            silent || continueFrom.ignoresSilent());
     return Remedy.of(
         purpose,
         Step.restart(
-            evidence.those(each -> each.givesWay() != null), new Setting.ContinueFrom(value)));
+            evidence.those(each -> each.heldData() != null), new Setting.ContinueFrom(value)));
   }
 
   private List<Remedy.Holder> holders() {
@@ -174,7 +174,7 @@ final class Remedies {
       }
     }
     for (StartupReport each : reports) {
-      if (each.givesWay() instanceof StartupReport.GivesWay(_, var state, boolean isComplete)
+      if (each.heldData() instanceof StartupReport.HeldData(_, var state, boolean isComplete)
           && state != null) {
         holders.add(
             new Remedy.Holder(
@@ -271,12 +271,12 @@ final class Remedies {
   private Stream<Remedy> loss(String address) {
     var idle =
         evidence.those(
-            each -> !each.isRemoved() && each.givesWay() == null && !each.powers().helps());
+            each -> !each.isRemoved() && each.heldData() == null && !each.powers().canRestore());
     String manual = "restore that state: see \"All data are lost\" in disasters.md";
     Step keep = idle.contains(address) ? Step.restart(List.of(address)) : new Step.ByHand(manual);
     return Stream.concat(
         Stream.of(Remedy.of("To keep them", keep)),
-        order().map(order -> withSuffix("To lose them", order, true, false)).stream());
+        continueFrom().map(continueFrom -> withSuffix("To lose them", continueFrom, true, false)).stream());
   }
 
   // -- silent members
@@ -285,11 +285,11 @@ final class Remedies {
   private Stream<Remedy> silent(List<String> silent) {
     Remedy start = Remedy.start(silent);
     Stream<Remedy> giveUp = withoutSilent(silent);
-    Survivor order = order().orElse(null);
-    if (order != null) {
-      start = Remedy.of(start.purpose(), Step.restart(silent, new Setting.ContinueFrom(order)));
+    Survivor continueFrom = continueFrom().orElse(null);
+    if (continueFrom != null) {
+      start = Remedy.of(start.purpose(), Step.restart(silent, new Setting.ContinueFrom(continueFrom)));
       String purpose = GONE + " and cannot start again, to go on without their writes";
-      giveUp = Stream.of(withSuffix(purpose, order, false, true));
+      giveUp = Stream.of(withSuffix(purpose, continueFrom, false, true));
     }
     return Stream.concat(Stream.of(start), giveUp.filter(_ -> evidence.isSilenceLong()));
   }
@@ -377,14 +377,14 @@ final class Remedies {
 
   private Stream<Remedy> despiteLocation(List<String> members) {
     String purpose = "If the location stays so, to go on and lose any write that only it has";
-    var order = order();
-    if (order.isPresent()) {
-      return Stream.of(withSuffix(purpose, order.get(), true, false));
+    var continueFrom = continueFrom();
+    if (continueFrom.isPresent()) {
+      return Stream.of(withSuffix(purpose, continueFrom.get(), true, false));
     }
     var declaring = declaring();
     if (declaring.contains(flags.address())
         && !RecoveryRules.hasSource(evidence)
-        && reports.stream().allMatch(each -> each.backups().status() == Backups.Status.READ)) {
+        && reports.stream().allMatch(each -> each.backups().status() == BackupDirContents.Status.READ)) {
       return Stream.of(
           Remedy.of(
               "No location has the declared state. For the newest one, if there is any",

@@ -34,7 +34,7 @@ public final class Startup {
   private static final DoublingBackoff BACKOFF = new DoublingBackoff(1, 32);
 
   private final StartupFlags flags;
-  private final Machine machine;
+  private final StartupEnvironment machine;
   private final Map<String, Integer> timesAsked = new HashMap<>();
 
   /// The processes that have waited with this one. If one falls silent, it may be starting the
@@ -43,7 +43,7 @@ public final class Startup {
 
   private Set<String> replicas = Set.of();
   private Disk disk;
-  private Backups backups = Backups.UNREAD;
+  private BackupDirContents backups = BackupDirContents.UNREAD;
   private Map<String, Standing> responses = Map.of();
   private Decision.@Nullable Exclusive claimed;
   private @Nullable Staged staged;
@@ -56,9 +56,9 @@ public final class Startup {
   private long roundsLeft = backoff;
   private volatile Standing.Waiting standing;
 
-  private record Staged(Decision.Restore restore, Machine.NewCluster cluster) {}
+  private record Staged(Decision.Restore restore, StartupEnvironment.NewCluster cluster) {}
 
-  public Startup(StartupFlags flags, Disk disk, Machine machine) {
+  public Startup(StartupFlags flags, Disk disk, StartupEnvironment machine) {
     this.flags = flags;
     this.disk = disk;
     this.machine = machine;
@@ -106,7 +106,7 @@ public final class Startup {
       backoff = BACKOFF.after(backoff);
       roundsLeft = backoff;
       failure = null;
-      backups = backups.status() == Backups.Status.UNREAD ? backups : machine.readBackups();
+      backups = backups.status() == BackupDirContents.Status.UNREAD ? backups : machine.readBackups();
     }
     Decision.Step step = decide();
     standing = evidence().standing(claimed != null);
@@ -152,7 +152,7 @@ public final class Startup {
         replicas = machine.replicas();
       }
       return StartupRules.decide(evidence());
-    } catch (Machine.Unavailable failed) {
+    } catch (StartupEnvironment.Unavailable failed) {
       Decision decision = StartupRules.decide(evidence());
       return decision instanceof Decision.Exclusive || decision instanceof Decision.Bootstrap
           ? Decision.Cause.SILENT.waits(
@@ -172,8 +172,8 @@ public final class Startup {
         && !backups.isBucket()
         && !backups.isDeclarationUsed()) {
       try {
-        machine.reserve(new Machine.NewCluster(clusterId, 0), evidence().members(), true);
-      } catch (Machine.Unavailable _) {
+        machine.reserve(new StartupEnvironment.NewCluster(clusterId, 0), evidence().members(), true);
+      } catch (StartupEnvironment.Unavailable _) {
         // The backups of the member fail too, and report it.
       }
     }
@@ -192,7 +192,7 @@ public final class Startup {
       return claimed != null || disk instanceof Disk.Continuing
           ? commit(decision)
           : claim(decision);
-    } catch (Machine.Unavailable failed) {
+    } catch (StartupEnvironment.Unavailable failed) {
       claimed = null;
       String reason = Decision.Wait.NO_BOOTSTRAP + failed.getMessage();
       failure = new Decision.Wait(Decision.Cause.LOCATION, List.of(flags.address()), reason);
@@ -200,7 +200,7 @@ public final class Startup {
     }
   }
 
-  private Decision.Step claim(Decision.Exclusive decision) throws Machine.Unavailable, IOException {
+  private Decision.Step claim(Decision.Exclusive decision) throws StartupEnvironment.Unavailable, IOException {
     claimed = decision;
     standing = evidence().standing(true);
     if (decision instanceof Decision.Restore restore
@@ -212,7 +212,7 @@ public final class Startup {
   }
 
   private Decision.Step commit(Decision.Exclusive decision)
-      throws Machine.Unavailable, IOException, InterruptedException {
+      throws StartupEnvironment.Unavailable, IOException, InterruptedException {
     return switch (decision) {
       case Decision.BootstrapAlone(var identity) -> new Decision.Bootstrap(identity);
       case Decision.Restore restore -> {
@@ -225,9 +225,9 @@ public final class Startup {
       }
       case Decision.Continue(long firstRevision) -> {
         if (disk instanceof Disk.Inspected) {
-          Survivor order = Objects.requireNonNull(flags.survivor());
+          Survivor continueFrom = Objects.requireNonNull(flags.survivor());
           reserve(
-              new Machine.NewCluster(order.clusterId(), firstRevision), false, order.acceptsLoss());
+              new StartupEnvironment.NewCluster(continueFrom.clusterId(), firstRevision), false, continueFrom.acceptsLoss());
         }
         machine.continueAlone(firstRevision);
         yield new Decision.Resume();
@@ -235,11 +235,11 @@ public final class Startup {
     };
   }
 
-  private void reserve(Machine.NewCluster cluster, boolean isDeclared, boolean mayFail)
-      throws Machine.Unavailable {
+  private void reserve(StartupEnvironment.NewCluster cluster, boolean isDeclared, boolean mayFail)
+      throws StartupEnvironment.Unavailable {
     try {
       machine.reserve(cluster, responders(), isDeclared);
-    } catch (Machine.Unavailable failed) {
+    } catch (StartupEnvironment.Unavailable failed) {
       if (!mayFail) {
         throw failed;
       }

@@ -1,5 +1,6 @@
 package sampo.startup;
 
+import com.google.gson.annotations.SerializedName;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -11,11 +12,11 @@ import sampo.config.Survivor;
 /// The evidence that a process shares while it has not started its member. All processes decide
 /// from the same reports, and so agree on the one that acts.
 ///
-/// The components of this record and of those in it are sent by name, as JSON. Never rename one.
+/// The components of this record and of those in it are sent as JSON. Never change the name that one has there.
 ///
 /// @param named the addresses of the members in its flags and its data
 /// @param asked the addresses that it asks
-/// @param givesWay null unless it has data that `--continue-from` keeps out of their cluster
+/// @param heldData null unless it has data that `--continue-from` keeps out of their cluster
 /// @param claims whether it is about to begin a cluster, which no other process may then
 /// @param isRemoved see [Disk.Removed]; false up to 0.5.0
 /// @param hasSurvivor whether it has `--continue-from`, with or without data; false up to 0.6.0
@@ -25,8 +26,8 @@ public record StartupReport(
     Set<String> named,
     Set<String> asked,
     Powers powers,
-    @Nullable GivesWay givesWay,
-    Backups backups,
+    @SerializedName("givesWay") @Nullable HeldData heldData,
+    BackupDirContents backups,
     boolean claims,
     boolean isRemoved,
     boolean hasSurvivor) {
@@ -35,19 +36,23 @@ public record StartupReport(
   ///
   /// @param bootstraps whether it may begin an empty cluster
   /// @param restores whether it restores a backup if no member has data
-  /// @param helps whether it restores a backup that is newer than the data of a survivor
+  /// @param canRestore whether it is able to restore a backup, which it does if that is newer than the
+  ///   data of the member that `--continue-from` names
   /// @param isFirst see [StartupFlags#isFirst]
   /// @param declaration as [sampo.config.RestoreSettings#declaration]; empty for none
   public record Powers(
-      boolean bootstraps, boolean restores, boolean helps, boolean isFirst, String declaration) {
+      boolean bootstraps, boolean restores, @SerializedName("helps") boolean canRestore, boolean isFirst, String declaration) {
     public Powers {
       Objects.requireNonNull(declaration);
     }
   }
 
+  /// The data of a member that `--continue-from` holds back until the recovery is decided.
+  ///
+  /// @param survivor the value of that flag
   /// @param state see [Disk.Inspected]
-  public record GivesWay(Survivor survivor, @Nullable DataState state, boolean isComplete) {
-    public GivesWay {
+  public record HeldData(Survivor survivor, @Nullable DataState state, boolean isComplete) {
+    public HeldData {
       Objects.requireNonNull(survivor.name());
     }
   }
@@ -61,6 +66,6 @@ public record StartupReport(
 
   /// The state in its data directory.
   Optional<DataState> data() {
-    return Optional.ofNullable(givesWay).map(GivesWay::state);
+    return Optional.ofNullable(heldData).map(HeldData::state);
   }
 }

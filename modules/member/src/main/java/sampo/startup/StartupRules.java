@@ -99,7 +99,7 @@ public final class StartupRules {
     return switch (flags.state()) {
       case TRANSIENT -> bootstrap(Basis.ASSUMED);
       case NEW -> {
-        if (evidence.backups().status() == Backups.Status.UNREAD) {
+        if (evidence.backups().status() == BackupDirContents.Status.UNREAD) {
           yield Decision.Read.BACKUPS;
         }
         yield evidence.ownRecord().map(this::unlessExpected).orElse(bootstrap(Basis.ASSUMED));
@@ -174,7 +174,7 @@ public final class StartupRules {
   private Decision afterLongSilence(Decision decision) {
     return evidence.silent().isEmpty() || evidence.isSilenceLong()
         ? decision
-        : Wait.forOthers(evidence.silent());
+        : Wait.forOthers(evidence.silent(), "respond, for which they get a few seconds");
   }
 
   private Decision bootstrap(Basis basis) {
@@ -236,7 +236,7 @@ public final class StartupRules {
     if (hasUnasked()) {
       return new Decision.Ask();
     }
-    if (evidence.backups().status() == Backups.Status.UNREAD) {
+    if (evidence.backups().status() == BackupDirContents.Status.UNREAD) {
       return Decision.Read.BACKUPS;
     }
     Survivor named = flags.survivor();

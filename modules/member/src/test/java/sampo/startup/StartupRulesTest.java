@@ -33,7 +33,7 @@ final class StartupRulesTest {
   private Set<String> replicas = Set.of();
   private boolean isSilenceLong = true;
 
-  private void start(String name, Disk disk, Backups backups, String... more) {
+  private void start(String name, Disk disk, BackupDirContents backups, String... more) {
     var words =
         Stream.concat(
             Stream.of(more),
@@ -48,7 +48,7 @@ final class StartupRulesTest {
     waiting.put(name + ":1", Evidence.of(flags, replicas, disk, backups, Map.of(), true));
   }
 
-  private void empty(String names, Backups backups, String... more) {
+  private void empty(String names, BackupDirContents backups, String... more) {
     names
         .chars()
         .forEach(name -> start(Character.toString(name), Disk.Vacant.EMPTY, backups, more));
@@ -117,16 +117,16 @@ final class StartupRulesTest {
     return new Disk.Inspected(at(revision), true, Set.of());
   }
 
-  private static Backups backups(long revision) {
+  private static BackupDirContents backups(long revision) {
     return backups(revision, "t", revision, false);
   }
 
-  private static Backups backups(long revision, String token, long reserved, boolean isUsed) {
+  private static BackupDirContents backups(long revision, String token, long reserved, boolean isUsed) {
     var members =
         new MemberRecord(
             7, MemberRecord.hash(token), Set.of("a:1", "b:1", "c:1"), Set.of(), reserved, 100);
-    return new Backups(
-        Backups.Status.READ,
+    return new BackupDirContents(
+        BackupDirContents.Status.READ,
         "/backups",
         false,
         "",
@@ -139,7 +139,7 @@ final class StartupRulesTest {
 
   @Test
   void aMemberWithDataAsksNobody() {
-    start("a", new Disk.Used(8, ""), Backups.UNREAD, AUTO_RESTORE, CONTINUE);
+    start("a", new Disk.Used(8, ""), BackupDirContents.UNREAD, AUTO_RESTORE, CONTINUE);
     assertThat(of("a")).isEqualTo(new Decision.Resume());
   }
 
@@ -147,7 +147,7 @@ final class StartupRulesTest {
   void aNewClusterWithOtherFlagsOnlyLooksForTheRecordedMembers() {
     state = "new";
     isSilenceLong = false;
-    empty("a", Backups.NONE);
+    empty("a", BackupDirContents.NONE);
     assertThat(of("a")).isInstanceOf(Decision.Bootstrap.class);
     cluster = "a=http://a:1";
     empty("a", backups(5));
@@ -164,8 +164,8 @@ final class StartupRulesTest {
   }
 
   /// The location of `a` records the cluster of its flags, with `a`, `b` and `c`.
-  private Backups recordOfFlags(String... unstarted) {
-    empty("a", Backups.NONE);
+  private BackupDirContents recordOfFlags(String... unstarted) {
+    empty("a", BackupDirContents.NONE);
     long id = waiting.get("a:1").flags().cluster().clusterId();
     var record =
         new MemberRecord(
@@ -204,11 +204,11 @@ final class StartupRulesTest {
 
   @Test
   void noEmptyClusterBeginsInThePlaceOfASurvivor() {
-    empty("abc", Backups.NONE, CONTINUE);
+    empty("abc", BackupDirContents.NONE, CONTINUE);
     waits("a", Cause.NO_DATA, "restart [a:1, b:1, c:1] with --initial-cluster-state=auto and no");
-    empty("ab", Backups.NONE);
+    empty("ab", BackupDirContents.NONE);
     waits("a", Cause.NO_DATA, "[c:1] have --continue-from");
-    empty("abc", Backups.NONE, CONTINUE, AUTO_RESTORE);
+    empty("abc", BackupDirContents.NONE, CONTINUE, AUTO_RESTORE);
     waits("a", Cause.NO_DATA, "mount the volumes");
     empty("abc", backups(5), CONTINUE, AUTO_RESTORE);
     assertThat(of("a")).isInstanceOf(Decision.Restore.class);
@@ -216,17 +216,17 @@ final class StartupRulesTest {
 
   @Test
   void aSurvivorWithoutDataCompletesNoQuorumOfAnEmptyCluster() {
-    empty("ab", Backups.NONE);
+    empty("ab", BackupDirContents.NONE);
     others.put("c:1", new Standing.Serving(firstMembers().build()));
     assertThat(of("a")).isInstanceOf(Decision.Join.class);
-    empty("b", Backups.NONE, CONTINUE);
+    empty("b", BackupDirContents.NONE, CONTINUE);
     waits("a", Cause.NO_DATA, "[b:1] have --continue-from");
     waits("b", Cause.NO_DATA, "[b:1] have --continue-from");
   }
 
   @Test
   void aSurvivorDoesNotPassALaterTimelineWithItsClusterId() {
-    start("c", log(5), Backups.NONE, CONTINUE);
+    start("c", log(5), BackupDirContents.NONE, CONTINUE);
     empty("ab", with(backups(4), new DataState(7, 11, 11, 2, 2, 2, 10, 50)));
     assertThat(of("c")).as("an earlier one").isInstanceOf(Decision.Continue.class);
     empty("ab", with(backups(4), new DataState(7, 11, 11, 2, 2, 2, 300, 400)));
@@ -248,7 +248,7 @@ final class StartupRulesTest {
 
   @Test
   void aRemovedMemberAsksNobodyToAddItUnlessItHasLeftItself() {
-    start("a", new Disk.Removed(7, 'a', Set.of()), Backups.NONE);
+    start("a", new Disk.Removed(7, 'a', Set.of()), BackupDirContents.NONE);
     waits("a", Cause.REMOVED, "was removed");
     runs("c", 'c', 5);
     waits("a", Cause.REMOVED, "was removed");
@@ -257,12 +257,12 @@ final class StartupRulesTest {
     others.put("c:1", new Standing.Serving(list.build()));
     waits("a", Cause.REMOVED, "was removed");
     // The cluster has been recovered since.
-    start("a", new Disk.Removed(6, 'a', Set.of("b:1")), Backups.NONE);
+    start("a", new Disk.Removed(6, 'a', Set.of("b:1")), BackupDirContents.NONE);
     waits("a", Cause.REMOVED, "was removed");
-    start("a", Disk.Vacant.LEFT, Backups.NONE);
+    start("a", Disk.Vacant.LEFT, BackupDirContents.NONE);
     assertThat(of("a")).isInstanceOf(Decision.RequestJoin.class);
 
-    start("a", new Disk.Removed(7, 'a', Set.of()), Backups.NONE);
+    start("a", new Disk.Removed(7, 'a', Set.of()), BackupDirContents.NONE);
     list.addMembersBuilder().setID('A').addPeerURLs("http://a:1");
     others.put("c:1", new Standing.Serving(list.build()));
     assertThat(of("a")).isInstanceOf(Decision.Join.class);
@@ -271,8 +271,8 @@ final class StartupRulesTest {
   @Test
   void aDeclaredFileIsRestoredWithoutTheLocationOnlyIfTheLossIsAccepted() {
     var down =
-        new Backups(
-            Backups.Status.UNREADABLE,
+        new BackupDirContents(
+            BackupDirContents.Status.UNREADABLE,
             "s3://b",
             true,
             "down",
@@ -316,16 +316,16 @@ final class StartupRulesTest {
   @Test
   void theStateExistingNeverBootstraps() {
     state = "existing";
-    empty("abc", Backups.NONE);
+    empty("abc", BackupDirContents.NONE);
     assertThat(of("a")).isInstanceOf(Decision.Wait.class);
     cluster = "a=http://a:1";
-    empty("a", Backups.NONE);
+    empty("a", BackupDirContents.NONE);
     assertThat(of("a")).isInstanceOf(Decision.Reject.class);
   }
 
   @Test
   void anEmptiedMemberJoinsOnlyUnderALeaderAndKnowsOfItsLoss() {
-    empty("ab", Backups.NONE);
+    empty("ab", BackupDirContents.NONE);
     runs("c", 0, 5);
     waits("a", Cause.NO_LEADER, CONTINUE);
     runs("c", 'c', 5);
@@ -334,14 +334,14 @@ final class StartupRulesTest {
 
   @Test
   void aStoppedMemberIsAdvisedBeforeARecovery() {
-    empty("a", Backups.NONE);
+    empty("a", BackupDirContents.NONE);
     runs("c", 0, 5);
     waits("a", Cause.NO_LEADER, "wait too, first start [b:1], which may have data. If too few");
   }
 
   @Test
   void nobodyJoinsThroughAMemberThatHasNotCaughtUp() {
-    empty("ab", Backups.NONE);
+    empty("ab", BackupDirContents.NONE);
     runs("c", 'b', 1);
     var list = ((Standing.Serving) others.get("c:1")).list().toBuilder();
     list.getMembersBuilderList().forEach(Member.Builder::clearName);
@@ -351,7 +351,7 @@ final class StartupRulesTest {
 
   @Test
   void aMemberOfRelease020IsJoinedAlthoughItNamesNoLeader() {
-    empty("a", Backups.NONE);
+    empty("a", BackupDirContents.NONE);
     runs("c", 0, 0);
     assertThat(of("a")).isInstanceOf(Decision.Join.class);
   }
@@ -362,7 +362,7 @@ final class StartupRulesTest {
     empty("a", backups(5), AUTO_RESTORE);
     waits("a", Cause.SILENT, "[b:1, c:1]");
     replicas = Set.of("a:1", "d:1");
-    empty("a", Backups.NONE);
+    empty("a", BackupDirContents.NONE);
     waits("a", Cause.SILENT, "[d:1]");
   }
 
@@ -395,8 +395,8 @@ final class StartupRulesTest {
     waits("d", Cause.OTHER_INSTALLATION, "c:1");
   }
 
-  private static Backups with(Backups own, DataState timeline, MemberRecord... records) {
-    return new Backups(
+  private static BackupDirContents with(BackupDirContents own, DataState timeline, MemberRecord... records) {
+    return new BackupDirContents(
         own.status(),
         own.location(),
         false,
@@ -411,7 +411,7 @@ final class StartupRulesTest {
   @Test
   void backupsThatMayHaveForkedFromTheLogDoNotReplaceIt() {
     empty("ab", with(backups(4), new DataState(7, 11, 9, 2, 8, 8, 100, 150)));
-    start("c", log(5), Backups.NONE, CONTINUE);
+    start("c", log(5), BackupDirContents.NONE, CONTINUE);
     waits("a", Cause.LOSS, ":accept-loss");
   }
 
@@ -421,7 +421,7 @@ final class StartupRulesTest {
     empty("a", backups(8));
     empty("b", with(backups(4), new DataState(7, 11, 11, 2, 6, 6, 300, 400)));
     var restored = new DataState(7, 0, 0, 1, 2, 2, 0, 0);
-    start("c", new Disk.Inspected(restored, true, Set.of()), Backups.NONE, CONTINUE);
+    start("c", new Disk.Inspected(restored, true, Set.of()), BackupDirContents.NONE, CONTINUE);
     waits("a", Cause.LOSS, ":accept-loss");
   }
 
@@ -443,7 +443,7 @@ final class StartupRulesTest {
 
   @Test
   void aMemberWithoutDataIsJoinedOnlyInABootstrap() {
-    empty("ab", Backups.NONE);
+    empty("ab", BackupDirContents.NONE);
     var list = firstMembers();
     others.put("c:1", new Standing.Serving(list.build()));
     assertThat(of("a")).isInstanceOf(Decision.Join.class);
@@ -462,8 +462,8 @@ final class StartupRulesTest {
   @Test
   void aContinuationTakesTheNewestStateUnlessTheLossIsAccepted() {
     empty("a", backups(6));
-    start("b", log(7), Backups.NONE, CONTINUE);
-    start("c", log(5), Backups.NONE, CONTINUE);
+    start("b", log(7), BackupDirContents.NONE, CONTINUE);
+    start("c", log(5), BackupDirContents.NONE, CONTINUE);
     waits("c", Cause.OTHERS, "until b has continued");
     assertThat(of("b")).isEqualTo(new Decision.Continue(BUMP + 7));
     empty("a", backups(8));
@@ -472,15 +472,15 @@ final class StartupRulesTest {
     empty("a", backups(8));
     waits("c", Cause.LOSS, "revision 8");
     state = "auto";
-    start("c", log(5), Backups.NONE, CONTINUE + ":accept-loss");
+    start("c", log(5), BackupDirContents.NONE, CONTINUE + ":accept-loss");
     assertThat(of("c")).isEqualTo(new Decision.Continue(BUMP + 8));
   }
 
   @Test
   void aSurvivorWaitsForSilentMembersUnlessTheyAreDeclaredGone() {
-    start("c", log(5), Backups.NONE, CONTINUE);
+    start("c", log(5), BackupDirContents.NONE, CONTINUE);
     waits("c", Cause.SILENT, ":ignore-silent");
-    start("c", log(5), Backups.NONE, CONTINUE + ":ignore-silent");
+    start("c", log(5), BackupDirContents.NONE, CONTINUE + ":ignore-silent");
     assertThat(of("c")).isEqualTo(new Decision.Continue(BUMP + 5));
     runs("a", 'a', 5);
     assertThat(of("c")).isEqualTo(new Decision.Resume());
@@ -488,15 +488,15 @@ final class StartupRulesTest {
 
   @Test
   void aSurvivorWithoutDataIsRejected() {
-    start("c", new Disk.Inspected(null, false, Set.of()), Backups.NONE, CONTINUE);
+    start("c", new Disk.Inspected(null, false, Set.of()), BackupDirContents.NONE, CONTINUE);
     assertThat(((Decision.Reject) of("c")).reason()).contains("has lost its data");
   }
 
   /// No life loses the journals of all members.
   @Test
   void withoutAnyJournalTheRemedyRestoresTheNewestStoreOrBackup() {
-    start("a", new Disk.Inspected(at(5), false, Set.of()), Backups.NONE, CONTINUE);
-    start("b", new Disk.Inspected(at(6), false, Set.of()), Backups.NONE, CONTINUE);
+    start("a", new Disk.Inspected(at(5), false, Set.of()), BackupDirContents.NONE, CONTINUE);
+    start("b", new Disk.Inspected(at(6), false, Set.of()), BackupDirContents.NONE, CONTINUE);
     empty("c", backups(4));
     assertThat(remedyOf("a").purpose()).isEqualTo("To keep the store of b");
     empty("c", backups(6));
@@ -505,7 +505,7 @@ final class StartupRulesTest {
 
   @Test
   void noRemedyEmptiesAMemberWhoseRevisionIsUnknown() {
-    empty("a", Backups.NONE);
+    empty("a", BackupDirContents.NONE);
     runs("b", 'b', 0);
     runs("c", 'c', 1);
     var list = ((Standing.Serving) others.get("c:1")).list().toBuilder();

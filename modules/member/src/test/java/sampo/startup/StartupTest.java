@@ -23,12 +23,12 @@ final class StartupTest {
                 "--initial-cluster-state=auto",
                 "--continue-from=b@7:ignore-silent")
             .settings();
-    var results = Map.of("replicas", Set.of(), "readBackups", Backups.NONE);
+    var results = Map.of("replicas", Set.of(), "readBackups", BackupDirContents.NONE);
     var machine =
-        (Machine)
+        (StartupEnvironment)
             java.lang.reflect.Proxy.newProxyInstance(
-                Machine.class.getClassLoader(),
-                new Class<?>[] {Machine.class},
+                StartupEnvironment.class.getClassLoader(),
+                new Class<?>[] {StartupEnvironment.class},
                 (_, method, _) -> results.get(method.getName()));
     var disk = new Disk.Inspected(new DataState(7, 9, 9, 2, 5, 5, 100, 0), true, Set.of());
     return new Startup(StartupFlags.of(settings), disk, machine);

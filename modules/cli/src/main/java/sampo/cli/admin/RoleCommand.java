@@ -10,7 +10,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import sampo.cli.connect.ClientOptions;
-import sampo.cli.connect.Keys;
+import sampo.cli.connect.KeySelection;
 import sampo.cli.connect.Request;
 import sampo.cli.output.Answer;
 import sampo.cli.text.GoText;
@@ -93,7 +93,7 @@ public final class RoleCommand {
         "[%s, %s"
             .formatted(
                 RawText.of(key), end.equals(KeyRange.ZERO_BYTE) ? OPEN : RawText.of(end) + ")");
-    return namesPrefix && !key.isEmpty() && Keys.afterPrefix(key).equals(end)
+    return namesPrefix && !key.isEmpty() && KeySelection.afterPrefix(key).equals(end)
         ? range + " (prefix " + RawText.of(key) + ")"
         : range;
   }
@@ -106,7 +106,7 @@ public final class RoleCommand {
     @Option(names = "--from-key", description = "KEY and all keys after it.")
     private boolean fromKey;
 
-    Keys.Range range(ByteString key, @Nullable ByteString end, ClientOptions options) {
+    KeySelection.Range range(ByteString key, @Nullable ByteString end, ClientOptions options) {
       if (prefix && fromKey) {
         throw options.misuse("--from-key and --prefix flags are mutually exclusive");
       }
@@ -114,8 +114,8 @@ public final class RoleCommand {
         throw options.misuse(
             "unexpected endkey argument with --%s flag".formatted(prefix ? "prefix" : "from-key"));
       }
-      var range = Keys.range(key, end, prefix, fromKey);
-      return range.first().isEmpty() ? new Keys.Range(KeyRange.ZERO_BYTE, range.end()) : range;
+      var range = KeySelection.range(key, end, prefix, fromKey);
+      return range.first().isEmpty() ? new KeySelection.Range(KeyRange.ZERO_BYTE, range.end()) : range;
     }
   }
 

@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import sampo.cli.connect.ClientOptions;
-import sampo.cli.connect.Keys;
+import sampo.cli.connect.KeySelection;
 import sampo.cli.output.Tabular;
 import sampo.cli.process.CommandFailed;
 import sampo.cli.process.GracefulShutdownHook;
@@ -78,8 +78,8 @@ abstract class LoadCheck implements Callable<Integer>, Tabular {
     };
   }
 
-  private Keys.Range range() {
-    return Keys.range(prefix(), null, true, false);
+  private KeySelection.Range range() {
+    return KeySelection.range(prefix(), null, true, false);
   }
 
   private void requireNoKeys(Connection cluster) {

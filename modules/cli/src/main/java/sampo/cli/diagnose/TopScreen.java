@@ -21,7 +21,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import sampo.cli.connect.MemberReports;
 import sampo.monitoring.insight.Health;
-import sampo.monitoring.insight.History;
+import sampo.monitoring.insight.RecentMetrics;
 import sampo.monitoring.insight.Load;
 import sampo.util.text.Characters;
 
@@ -118,7 +118,7 @@ final class TopScreen {
             number("LEASES", 7));
     for (var member : answers.members()) {
       var health = member.as("health", Health.class);
-      var series = member.as("history", History.Hour.class).series();
+      var series = member.as("history", RecentMetrics.Hour.class).series();
       table.add(
           health.member() + (health.id().equals(health.leader()) ? " *" : ""),
           last(series, "putsPerSecond", this::amount),

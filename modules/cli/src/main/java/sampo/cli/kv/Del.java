@@ -5,7 +5,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import sampo.cli.connect.ClientOptions;
-import sampo.cli.connect.Keys;
+import sampo.cli.connect.KeySelection;
 import sampo.cli.connect.ResponseLimit;
 import sampo.etcd.etcdserverpb.DeleteRangeRequest;
 import sampo.etcd.etcdserverpb.KVGrpc;
@@ -24,7 +24,7 @@ public final class Del implements Callable<Integer> {
 
   /// The arguments of the command, and of a `del` in a transaction.
   static final class Arguments {
-    @Mixin private Keys keys = new Keys();
+    @Mixin private KeySelection keys = new KeySelection();
 
     @Option(names = "--prev-kv", description = "Print the deleted key-values.")
     private boolean prevKv;

@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 import sampo.backup.past.StoreHistory;
 import sampo.cli.connect.ClientOptions;
-import sampo.cli.connect.Keys;
+import sampo.cli.connect.KeySelection;
 import sampo.cli.connect.ResponseLimit;
 import sampo.cli.output.RangeView;
 import sampo.etcd.KeyRange;
@@ -49,12 +49,12 @@ public final class Get implements Callable<Integer> {
       description = "Read at a time: RFC 3339, 14:01, 10m.")
   private @Nullable String at;
 
-  @Mixin private SourceOptions source = new SourceOptions();
+  @Mixin private PastSourceOptions source = new PastSourceOptions();
   @Spec private CommandSpec spec = CommandSpec.create();
 
   /// The arguments of the command, and of a `get` in a transaction.
   static final class Arguments {
-    @Mixin private Keys keys = new Keys();
+    @Mixin private KeySelection keys = new KeySelection();
 
     @Option(names = "--rev", paramLabel = "REV", description = "Read at this revision.")
     private long revision;

@@ -39,7 +39,7 @@ public final class HistoryCommand implements Callable<Integer> {
 
   @Mixin private ClientOptions options = new ClientOptions();
   @Mixin private PrefixArgument keys = new PrefixArgument();
-  @Mixin private SourceOptions source = new SourceOptions();
+  @Mixin private PastSourceOptions source = new PastSourceOptions();
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Option(

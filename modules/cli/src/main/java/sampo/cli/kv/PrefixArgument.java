@@ -3,7 +3,7 @@ package sampo.cli.kv;
 import com.google.protobuf.ByteString;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import sampo.cli.connect.Keys;
+import sampo.cli.connect.KeySelection;
 import sampo.etcd.KeyRange;
 
 /// The keys of `history` and `undo`, which are a prefix by default.
@@ -27,7 +27,7 @@ final class PrefixArgument {
     if (!isPrefix && key.isEmpty()) {
       throw new IllegalArgumentException("--exact needs a key");
     }
-    var keys = Keys.range(key, null, isPrefix, false);
+    var keys = KeySelection.range(key, null, isPrefix, false);
     return KeyRange.of(keys.first(), keys.end());
   }
 }

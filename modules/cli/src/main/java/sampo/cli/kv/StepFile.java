@@ -13,13 +13,13 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import sampo.backup.undo.Action;
-import sampo.backup.undo.Step;
+import sampo.backup.undo.UndoStep;
 import sampo.etcd.mvccpb.KeyValue;
 
 /// The steps of a plan, in a temporary file. An undo thus writes exactly what it has shown, even if
 /// its source is compacted while the user reads the preview. The file is unlinked before it is
 /// written, so that a killed process leaves no values behind.
-final class StepFile implements Consumer<Step>, AutoCloseable {
+final class StepFile implements Consumer<UndoStep>, AutoCloseable {
 
   private static final KeyValue ABSENT = KeyValue.getDefaultInstance();
 
@@ -39,7 +39,7 @@ final class StepFile implements Consumer<Step>, AutoCloseable {
   }
 
   @Override
-  public void accept(Step step) {
+  public void accept(UndoStep step) {
     try {
       out.writeStringNoTag(step.action().name());
       out.writeBytesNoTag(step.key());
@@ -61,11 +61,11 @@ final class StepFile implements Consumer<Step>, AutoCloseable {
   }
 
   /// Passes all steps on, once no more are added. They lack the current values.
-  void replay(Consumer<Step> steps) throws IOException {
+  void replay(Consumer<UndoStep> steps) throws IOException {
     out.flush();
     var in = CodedInputStream.newInstance(Channels.newInputStream(file.position(0)), 1 << 16);
     while (!in.isAtEnd()) {
-      steps.accept(new Step(Action.valueOf(in.readString()), in.readBytes(), read(in), read(in)));
+      steps.accept(new UndoStep(Action.valueOf(in.readString()), in.readBytes(), read(in), read(in)));
       in.resetSizeCounter();
     }
   }

@@ -19,7 +19,7 @@ import sampo.backup.past.StoreHistory;
 import sampo.backup.undo.Action;
 import sampo.backup.undo.GuardedWrites;
 import sampo.backup.undo.Revisions;
-import sampo.backup.undo.Step;
+import sampo.backup.undo.UndoStep;
 import sampo.backup.undo.StoredKeys;
 import sampo.backup.undo.Tally;
 import sampo.backup.undo.Undo;
@@ -39,7 +39,7 @@ import sampo.tools.client.Connection;
 /// `sampo undo`.
 ///
 /// 1. With `--revision`, the changes since tell the [WrittenKeys].
-/// 2. [SourceOptions] finds the past state.
+/// 2. [PastSourceOptions] finds the past state.
 /// 3. [Undo] compares it with the current one. The steps that write go to a [StepFile].
 /// 4. The user sees the preview and confirms it.
 /// 5. [GuardedWrites] runs the steps of the file.
@@ -57,7 +57,7 @@ public final class UndoCommand implements Callable<Integer> {
 
   @Mixin private ClientOptions options = new ClientOptions();
   @Mixin private PrefixArgument keys = new PrefixArgument();
-  @Mixin private SourceOptions source = new SourceOptions();
+  @Mixin private PastSourceOptions source = new PastSourceOptions();
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Option(names = "--to", paramLabel = "WHEN", description = "RFC 3339, 14:01, 10m, or a revision.")
@@ -217,7 +217,7 @@ public final class UndoCommand implements Callable<Integer> {
     }
   }
 
-  private void collect(Step step, Run run) {
+  private void collect(UndoStep step, Run run) {
     planned.accept(step);
     if (step.action().writes()) {
       run.steps().accept(step);
@@ -286,7 +286,7 @@ public final class UndoCommand implements Callable<Integer> {
             "To take this undo back: --to %d --revert-changed --remove-newer"
                 .formatted(planRevision));
     String progress = "writing: %d of " + planned.writes() + " keys";
-    Consumer<Step> outcomes =
+    Consumer<UndoStep> outcomes =
         step -> {
           done.accept(step);
           if (list && !step.action().writes()) {

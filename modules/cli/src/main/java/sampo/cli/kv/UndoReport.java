@@ -8,7 +8,7 @@ import java.util.Base64;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import sampo.backup.undo.Action;
-import sampo.backup.undo.Step;
+import sampo.backup.undo.UndoStep;
 import sampo.backup.undo.Tally;
 import sampo.backup.undo.Tally.Excerpt;
 import sampo.backup.undo.Tally.Group;
@@ -23,7 +23,7 @@ import sampo.etcd.mvccpb.KeyValue;
 record UndoReport(PrintStream out, boolean showsValues) {
 
   /// One line for a key, for `--list`.
-  void list(Step step) {
+  void list(UndoStep step) {
     out.println(
         name(step.action(), CaseFormat.LOWER_HYPHEN)
             + " "

@@ -19,7 +19,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import sampo.cli.connect.ClientOptions;
-import sampo.cli.connect.Keys;
+import sampo.cli.connect.KeySelection;
 import sampo.cli.output.Answer;
 import sampo.cli.output.Json;
 import sampo.cli.process.ClosedPipe;
@@ -178,7 +178,7 @@ public final class Watch implements Callable<Integer> {
     if (keys.size() == 2 && prefix) {
       throw options.misuse("`range_end` and `--prefix` are mutually exclusive");
     }
-    var range = Keys.range(keys.getFirst(), keys.size() > 1 ? keys.getLast() : null, prefix, false);
+    var range = KeySelection.range(keys.getFirst(), keys.size() > 1 ? keys.getLast() : null, prefix, false);
     var request =
         WatchCreateRequest.newBuilder()
             .setKey(range.first())

@@ -21,7 +21,7 @@ import sampo.tls.ClientContext;
 import sampo.tools.client.Login;
 
 /// Compares what etcd responds with the new settings: health, size, users and members.
-record ClusterComparison(NewMember next, RunningEtcd etcd, EtcdClient client) {
+record ClusterComparison(NewMemberCheck next, RunningEtcd etcd, EtcdClient client) {
 
   private static final String CREDENTIALS =
       "Give a client certificate that etcd accepts as --cert and --key, or a longer"
@@ -31,7 +31,7 @@ record ClusterComparison(NewMember next, RunningEtcd etcd, EtcdClient client) {
     return next.settings();
   }
 
-  private Findings findings() {
+  private MoveFindings findings() {
     return next.findings();
   }
 
@@ -219,7 +219,7 @@ record ClusterComparison(NewMember next, RunningEtcd etcd, EtcdClient client) {
       if (port.isEmpty()) {
         throw new IOException(ExitCodes.reason(rejected), rejected);
       }
-      var files = NewMember.filesOf(member().security().peers(), List.of(url));
+      var files = NewMemberCheck.filesOf(member().security().peers(), List.of(url));
       var tls =
           files == null
               ? ClientContext.of(null, null, null, true)

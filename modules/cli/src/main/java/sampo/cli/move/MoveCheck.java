@@ -25,7 +25,7 @@ import sampo.util.text.Characters;
 
 /// `sampo check move`: finds what would make a move fail after etcd is fenced, or lock clients out.
 ///
-/// 1. The settings and their files are loaded as a member would ([NewMember]).
+/// 1. The settings and their files are loaded as a member would ([NewMemberCheck]).
 /// 2. The process that listens at the member's addresses is etcd ([RunningEtcd]).
 /// 3. Its sockets, its handshakes ([TlsComparison]), its settings ([SettingsComparison]) and its
 ///    responses ([ClusterComparison]) are compared with the new settings.
@@ -64,7 +64,7 @@ public final class MoveCheck implements Callable<Integer> {
   @Option(
       names = "--service-user",
       paramLabel = "NAME",
-      defaultValue = NewMember.SERVICE_USER,
+      defaultValue = NewMemberCheck.SERVICE_USER,
       description = "The account that will run the member (default: ${DEFAULT-VALUE}).")
   private String serviceUser = "";
 
@@ -92,8 +92,8 @@ public final class MoveCheck implements Callable<Integer> {
     var err = spec.commandLine().getErr();
     String name = Characters.visible(settings.name());
     configuration.notes().forEach(note -> err.println(name + ": note: " + note));
-    var findings = new Findings();
-    var member = new NewMember(settings, serviceUser, findings);
+    var findings = new MoveFindings();
+    var member = new NewMemberCheck(settings, serviceUser, findings);
     var secret = member.load();
     member.checkFiles(configFile, restoredAt);
     compare(member);
@@ -103,7 +103,7 @@ public final class MoveCheck implements Callable<Integer> {
     String peers =
         secret
             .map(one -> "the secret " + one)
-            .orElse(NewMember.verifiesPeers(settings) ? "certificates" : "no authentication");
+            .orElse(NewMemberCheck.verifiesPeers(settings) ? "certificates" : "no authentication");
     // One write, which printf is not: the checks of several machines share one output.
     System.out.print(
         "ready for the move: members and token %x, peers with %s%n"
@@ -111,7 +111,7 @@ public final class MoveCheck implements Callable<Integer> {
     return 0;
   }
 
-  private void compare(NewMember member)
+  private void compare(NewMemberCheck member)
       throws IOException, InterruptedException, CertificateException {
     var settings = member.settings();
     var findings = member.findings();
@@ -156,7 +156,7 @@ public final class MoveCheck implements Callable<Integer> {
     var grpc = Objects.requireNonNullElse(etcd.settings(), member).listenClientUrls();
     var ports = new ArrayList<>(etcd.ports());
     ports.sort(Comparator.comparing(port -> grpc.stream().noneMatch(port.listener()::overlaps)));
-    var own = NewMember.filesOf(member.security().clients(), member.clientSockets());
+    var own = NewMemberCheck.filesOf(member.security().clients(), member.clientSockets());
     var tls =
         own == null || path("--cert") != null
             ? ClientContext.of(null, path("--cert"), path("--key"), true)

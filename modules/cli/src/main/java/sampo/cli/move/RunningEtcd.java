@@ -35,7 +35,7 @@ record RunningEtcd(
       List<HttpUrl> given,
       List<Listener> all,
       Duration timeout,
-      Findings findings) {
+      MoveFindings findings) {
     var found =
         Stream.of(member.listenClientUrls(), member.listenPeerUrls(), given)
             .flatMap(List::stream)
@@ -65,7 +65,7 @@ record RunningEtcd(
         new RunningEtcd(process, settings, own, probe(forClients, timeout, findings)));
   }
 
-  private static @Nullable Settings settings(LocalProcess process, Findings findings) {
+  private static @Nullable Settings settings(LocalProcess process, MoveFindings findings) {
     try {
       return process.configuration().settings();
     } catch (IOException | InvalidSettings unusable) {
@@ -89,7 +89,7 @@ record RunningEtcd(
         + flags.findFirst().map(MatchResult::group).orElse("one of them");
   }
 
-  private static List<Port> probe(List<Listener> listeners, Duration timeout, Findings findings) {
+  private static List<Port> probe(List<Listener> listeners, Duration timeout, MoveFindings findings) {
     var ports = new ArrayList<Port>();
     for (Listener listener : listeners) {
       try {
@@ -106,7 +106,7 @@ record RunningEtcd(
   }
 
   /// Reports each address of etcd at which the member would not serve the same clients.
-  void compareAddresses(Settings member, Findings findings) {
+  void compareAddresses(Settings member, MoveFindings findings) {
     for (Port port : ports) {
       boolean isForGrpc = settings != null && serves(settings.listenClientUrls(), port);
       if (!serves(isForGrpc ? member.listenClientUrls() : member.clientSockets(), port)) {
@@ -129,7 +129,7 @@ record RunningEtcd(
         .anyMatch(url -> url.secure() == port.isSecure() && port.listener().isCoveredBy(url));
   }
 
-  private static void missing(HttpUrl url, String setting, Findings findings) {
+  private static void missing(HttpUrl url, String setting, MoveFindings findings) {
     findings.problem(
         Subject.addresses,
         "etcd serves at %s, and the new member would not".formatted(url),

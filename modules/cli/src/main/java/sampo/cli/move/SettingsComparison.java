@@ -9,7 +9,7 @@ import sampo.tls.CertificateSource;
 import sampo.tls.TlsSettings;
 
 /// Finds the settings of etcd that clients rely on, and that the new member narrows or drops.
-record SettingsComparison(Settings etcd, Settings member, Findings findings) {
+record SettingsComparison(Settings etcd, Settings member, MoveFindings findings) {
 
   void check() {
     var old = etcd.service();
@@ -98,7 +98,7 @@ record SettingsComparison(Settings etcd, Settings member, Findings findings) {
     }
   }
 
-  static void lower(String setting, long old, long next, Findings findings) {
+  static void lower(String setting, long old, long next, MoveFindings findings) {
     findings.problem(
         Subject.limits,
         "%s is %d in etcd, and would be %d".formatted(setting, old, next),

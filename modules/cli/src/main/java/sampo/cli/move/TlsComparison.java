@@ -30,7 +30,7 @@ import sampo.tools.client.Reasons;
 ///
 /// @param clientsCa the CAs that etcd's clients trust; null if the operator has not named them
 record TlsComparison(
-    Settings member, RunningEtcd etcd, @Nullable Path clientsCa, Findings findings) {
+    Settings member, RunningEtcd etcd, @Nullable Path clientsCa, MoveFindings findings) {
 
   private static final int DNS_NAME = 2;
   private static final int IP_ADDRESS = 7;
@@ -40,7 +40,7 @@ record TlsComparison(
   private static final String ANY_EXCHANGE = "UNKNOWN";
 
   void check() throws CertificateException {
-    var files = NewMember.filesOf(member.security().clients(), member.clientSockets());
+    var files = NewMemberCheck.filesOf(member.security().clients(), member.clientSockets());
     for (Port port : etcd.ports().stream().filter(Port::isSecure).toList()) {
       if (files != null) {
         var chain = chain(files.certificate(), files.key());
@@ -156,7 +156,7 @@ record TlsComparison(
   /// The other members have the same CAs, so this one must accept its own certificates.
   private void checkPeers() {
     var tls = member.security().peers();
-    var files = NewMember.filesOf(tls, member.listenPeerUrls());
+    var files = NewMemberCheck.filesOf(tls, member.listenPeerUrls());
     if (files == null || member.initialCluster().members().size() == 1) {
       return;
     }
@@ -191,11 +191,11 @@ record TlsComparison(
   private void comparePeers() {
     var settings = etcd.settings();
     var next = member.security().peers();
-    if (settings == null || next.isForAllUrls() || !NewMember.verifiesPeers(settings)) {
+    if (settings == null || next.isForAllUrls() || !NewMemberCheck.verifiesPeers(settings)) {
       return;
     }
     var old = settings.security().peers();
-    var files = NewMember.filesOf(next, member.listenPeerUrls());
+    var files = NewMemberCheck.filesOf(next, member.listenPeerUrls());
     if (files == null || !next.requiresClientCertificate()) {
       findings.problem(
           Subject.members,
@@ -204,7 +204,7 @@ record TlsComparison(
       return;
     }
     var ofClients = new ArrayList<>(etcdCas(SecuritySettings::clients, Subject.clients));
-    var clients = NewMember.filesOf(member.security().clients(), member.clientSockets());
+    var clients = NewMemberCheck.filesOf(member.security().clients(), member.clientSockets());
     ofClients.addAll(cas(clients == null ? null : clients.trusted()));
     var ofPeers = etcdCas(SecuritySettings::peers, Subject.members);
     for (var ca : cas(files.trusted())) {

@@ -18,7 +18,7 @@ import sampo.etcd.etcdserverpb.StatusRequest;
 import sampo.tools.client.Connection;
 import sampo.tools.client.Dial;
 import sampo.tools.copy.Copy;
-import sampo.tools.copy.Endpoints;
+import sampo.tools.copy.ClusterEndpoints;
 import sampo.util.text.Characters;
 
 /// `sampo import`: copies a running cluster into this one.
@@ -78,8 +78,8 @@ public final class ImportCommand implements Callable<Integer> {
   @Override
   public Integer call() throws ReflectiveOperationException {
     Dial dial = source.dial(options);
-    var from = new Endpoints(source.endpoints(options), dial, options.commandTimeout());
-    var to = new Endpoints(options.endpoints(), options.dial(), options.commandTimeout());
+    var from = new ClusterEndpoints(source.endpoints(options), dial, options.commandTimeout());
+    var to = new ClusterEndpoints(options.endpoints(), options.dial(), options.commandTimeout());
     requireReachable(options.connect(from.members(), dial));
     requireReachable(options.connect());
     var progress = ProgressBar.onTerminal();

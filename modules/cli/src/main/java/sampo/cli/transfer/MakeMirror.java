@@ -12,7 +12,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import sampo.cli.connect.ClientOptions;
-import sampo.cli.connect.Keys;
+import sampo.cli.connect.KeySelection;
 import sampo.cli.connect.Security;
 import sampo.cli.connect.UserOptions;
 import sampo.cli.kv.RangeChunks;
@@ -138,7 +138,7 @@ public final class MakeMirror implements Callable<Integer> {
         Connection to = options.connect(members(), dial())) {
       to.requireMember();
       long next = revision > 0 ? revision : copyAll(from, to) + 1;
-      var range = Keys.range(prefix, null, true, false);
+      var range = KeySelection.range(prefix, null, true, false);
       var changes =
           WatchCreateRequest.newBuilder()
               .setKey(range.first())
@@ -183,7 +183,7 @@ public final class MakeMirror implements Callable<Integer> {
 
   /// Copies all pairs as they are at one revision, and returns it.
   private long copyAll(Connection from, Connection to) throws InterruptedException {
-    var range = Keys.range(prefix, null, true, false);
+    var range = KeySelection.range(prefix, null, true, false);
     var all = RangeRequest.newBuilder().setKey(range.first()).setRangeEnd(range.end()).build();
     long copiedRevision = 0;
     for (var chunks = new RangeChunks(from, all); chunks.hasNext(); ) {

@@ -52,7 +52,7 @@ final class ClusterClient implements AutoCloseable {
   private final AtomicInteger failovers = new AtomicInteger();
 
   /// @param name "the source" or "the target", for messages
-  ClusterClient(String name, Endpoints at) {
+  ClusterClient(String name, ClusterEndpoints at) {
     this.name = name;
     this.cluster = new Connection(at.members(), at.dial(), DIAL_TIMEOUT, at.timeout());
   }

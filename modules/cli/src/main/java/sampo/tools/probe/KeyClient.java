@@ -27,7 +27,7 @@ final class KeyClient implements Runnable {
   private final Recorder recorder;
   private final BooleanSupplier isStopped;
   private final RandomGenerator random;
-  private final Workload workload;
+  private final RequestChooser workload;
 
   KeyClient(
       int number, Plan plan, Endpoints endpoints, Recorder recorder, BooleanSupplier isStopped) {
@@ -37,7 +37,7 @@ final class KeyClient implements Runnable {
     this.recorder = recorder;
     this.isStopped = isStopped;
     this.random = new SplittableRandom(plan.seed() + number);
-    this.workload = new Workload(Keys.shared(plan), number, random, !plan.mayBeEtcd());
+    this.workload = new RequestChooser(Keys.shared(plan), number, random, !plan.mayBeEtcd());
   }
 
   @Override
@@ -45,7 +45,7 @@ final class KeyClient implements Runnable {
     long interval = NANOS_PER_SECOND / plan.callsPerSecond();
     while (!isStopped.getAsBoolean()) {
       long begun = System.nanoTime();
-      Workload.Invocation invocation = workload.next();
+      RequestChooser.Invocation invocation = workload.next();
       call(endpoint(), invocation);
       long next = begun + interval / 2 + random.nextLong(interval);
       LockSupport.parkNanos(next - System.nanoTime());
@@ -58,7 +58,7 @@ final class KeyClient implements Runnable {
     return endpoints.names().get(changesMembers ? random.nextInt(all) : number % all);
   }
 
-  private void call(String endpoint, Workload.Invocation invocation) {
+  private void call(String endpoint, RequestChooser.Invocation invocation) {
     long called = recorder.now();
     Outcome outcome = Outcome.UNKNOWN;
     Status status = Status.OK;

@@ -5,7 +5,7 @@
 ///
 /// - [Probe]: starts, stops and judges a workload
 /// - [Plan]: its parameters
-/// - [KeyClient], [Workload], [Kind]: the clients of the shared keys and their requests
+/// - [KeyClient], [RequestChooser], [Kind]: the clients of the shared keys and their requests
 /// - [SideClients]: starts the clients beside them
 /// - [Watcher], [WatcherStream], [ReceivedEvents]: clients that watch
 /// - [LeaseClient], [KeepAliveStream]: clients with leases

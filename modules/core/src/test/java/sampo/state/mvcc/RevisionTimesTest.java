@@ -23,7 +23,7 @@ import sampo.history.HistoryException;
 import sampo.history.Moment;
 import sampo.history.OpenMark;
 import sampo.history.TimeMark;
-import sampo.history.Timeline;
+import sampo.history.RevisionFinder;
 import sampo.history.WallClock;
 import sampo.storage.MemoryBackend;
 
@@ -197,7 +197,7 @@ final class RevisionTimesTest {
   void followerWhoseClockHasSteppedSinceTheLastWriteDoubtsAnAge() {
     var marks =
         List.of(new TimeMark(1, 2, 0, 0, "", 7, 0), new TimeMark(2, 3, 25_000, 25_000, "", 7, 0));
-    var timeline = Timeline.of(marks, 3);
+    var timeline = RevisionFinder.of(marks, 3);
     var now = new ClockReading(35_000, 8, -30_000);
     assertThatThrownBy(() -> timeline.find(new Moment.Ago(Duration.ofSeconds(20)), now, -30_000))
         .hasMessageContaining("ambiguous");

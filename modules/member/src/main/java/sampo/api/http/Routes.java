@@ -27,9 +27,9 @@ public final class Routes implements Endpoint {
   public static Routes of(MemberHealth health, Metrics metrics, Executor scraper) {
     var paths = new LinkedHashMap<String, Endpoint>();
     var counts = new HealthMetrics(metrics);
-    paths.put("/health", new Health(health, counts).getOnly());
-    paths.putAll(HealthChecks.live(health, counts).endpoints());
-    paths.putAll(HealthChecks.ready(health, counts).endpoints());
+    paths.put("/health", new HealthEndpoint(health, counts).getOnly());
+    paths.putAll(NamedChecksEndpoint.live(health, counts).endpoints());
+    paths.putAll(NamedChecksEndpoint.ready(health, counts).endpoints());
     paths.put("/version", Endpoint.now(_ -> version(health)).getOnly());
     paths.put("/debug/vars", Endpoint.now(_ -> DebugVars.of(health.status())).getOnly());
     Endpoint scrape =

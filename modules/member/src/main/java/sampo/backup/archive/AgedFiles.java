@@ -14,11 +14,25 @@ import sampo.backup.archive.MemberFiles.Stamped;
 import sampo.raft.Lineage;
 import sampo.raft.Lineage.Epoch;
 
-/// Finds the files of a log whose epochs its [Lineage] has dropped, by their names alone:
+/// Decides whether old backup files belong to the Raft log of a store, by their names alone.
 ///
-/// 1. A file that one of the log names as its predecessor is of the log.
-/// 2. So is any other of its timeline from before the oldest epoch, by index, revision and time,
-///    unless a [ForkMark] covers it, or those files cannot all be of one log.
+/// The name of a file has its epoch, and the hash of the file before it. A file belongs to the log
+/// if the [Lineage] of the store has that epoch. But a lineage keeps only the newest epochs, so two
+/// rules decide for older files:
+///
+/// 1. If a file belongs to the log, so does its predecessor.
+/// 2. A file of the same timeline is presumed to belong to it, if its index, revision and time are
+///    before the oldest kept epoch, and no [ForkMark] covers it. This rule is dropped for all files
+///    if they contradict each other, or lead to a marked fork.
+///
+/// For example, the lineage has the epochs 7 to 9, and the directory has these files:
+///
+/// ```
+/// A (epoch 2)      B (epoch 5) <- C (epoch 6) <- D (epoch 8)
+/// ```
+///
+/// D belongs to the log by its epoch, and C and B by rule 1. The file between A and B was deleted,
+/// so only rule 2 can add A.
 final class AgedFiles {
 
   /// The difference between clocks that is no contradiction.

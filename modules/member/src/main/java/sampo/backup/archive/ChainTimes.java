@@ -10,7 +10,7 @@ import sampo.backup.destination.Destination;
 import sampo.history.HistoryException;
 import sampo.history.Moment;
 import sampo.history.TimeMark;
-import sampo.history.Timeline;
+import sampo.history.RevisionFinder;
 
 /// The times of the revisions of a chain. The names of the segments tell which few must be read.
 record ChainTimes(Destination destination, Chain chain) {
@@ -48,7 +48,7 @@ record ChainTimes(Destination destination, Chain chain) {
     int from = Math.max(0, Math.min(firstLater, lastEarlier) - around);
     int to = Math.min(timed.size(), Math.max(firstLater, lastEarlier) + 1 + around);
     marks.addAll(marksAround(timed, from, to, moment, millis));
-    long revision = Timeline.of(marks, newestOf(marks, timed)).revisionAt(moment, now);
+    long revision = RevisionFinder.of(marks, newestOf(marks, timed)).revisionAt(moment, now);
     // A chain can begin within the second of a mark.
     return OptionalLong.of(revision).stream().filter(r -> r >= chain.start().revision()).findAny();
   }

@@ -2,7 +2,7 @@ package sampo.backup.archive;
 
 import java.time.Duration;
 
-/// The rules of [Retention]. A backup stays if any of them keeps it.
+/// The rules of [BackupRetention]. A backup stays if any of them keeps it.
 ///
 /// @param newest the number of the newest backups (`--backup-keep`)
 /// @param period how far back every time stays restorable; zero for no such rule

@@ -24,7 +24,7 @@ import sampo.raft.Lineage;
 ///
 /// 1. The archiver's thread calls [#begin] and [#commit] around each segment.
 /// 2. Another thread calls [#upload], so that no segment waits for a large file.
-/// 3. [Retention] deletes the parts once a listing shows the merged segment.
+/// 3. [BackupRetention] deletes the parts once a listing shows the merged segment.
 public final class Merger implements Closeable {
 
   /// Ten minutes of steady writes.

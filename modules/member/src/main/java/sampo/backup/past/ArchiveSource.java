@@ -23,7 +23,7 @@ import sampo.raft.Lineage;
 
 /// The scheduled backups and the continuous archive in one location. Unless the user chooses
 /// foreign files, it reads only those that are the past of the store.
-public final class ArchiveSource implements Source {
+public final class ArchiveSource implements PastSource {
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 

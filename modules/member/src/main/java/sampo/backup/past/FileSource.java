@@ -12,7 +12,7 @@ import sampo.history.HistoryException;
 import sampo.history.PastKeys;
 
 /// One backup file of Sampo or etcd. It has the revisions since its last compaction, and no times.
-public final class FileSource implements Source {
+public final class FileSource implements PastSource {
 
   private final BackupFile file;
   private final String name;

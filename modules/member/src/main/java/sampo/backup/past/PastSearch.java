@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import sampo.backup.archive.PastState;
-import sampo.backup.past.Source.State;
-import sampo.backup.past.Source.Wanted;
+import sampo.backup.past.PastSource.State;
+import sampo.backup.past.PastSource.Wanted;
 import sampo.etcd.KeyRange;
 import sampo.history.HistoryException;
 import sampo.history.Moment;
@@ -29,11 +29,11 @@ import sampo.history.Times;
 public final class PastSearch {
 
   private final StoreHistory store;
-  private final List<Source> sources;
+  private final List<PastSource> sources;
   private final Function<Exception, String> reasons;
 
   private PastSearch(
-      StoreHistory store, List<Source> sources, Function<Exception, String> reasons) {
+      StoreHistory store, List<PastSource> sources, Function<Exception, String> reasons) {
     this.store = store;
     this.sources = sources;
     this.reasons = reasons;
@@ -48,13 +48,13 @@ public final class PastSearch {
   ///
   /// @param reasons words a failure for the user
   public static PastSearch storeFirst(
-      StoreHistory store, Source backups, Function<Exception, String> reasons) {
+      StoreHistory store, PastSource backups, Function<Exception, String> reasons) {
     return new PastSearch(store, List.of(new StoreSource(store), backups), reasons);
   }
 
   /// Searches the backups that the user has named, and then the store unless they are foreign.
   public static PastSearch backupsFirst(
-      StoreHistory store, Source backups, Function<Exception, String> reasons) {
+      StoreHistory store, PastSource backups, Function<Exception, String> reasons) {
     return new PastSearch(
         store,
         backups.isForeign() ? List.of(backups) : List.of(backups, new StoreSource(store)),
@@ -78,7 +78,7 @@ public final class PastSearch {
     var failures = new Failures();
     var warnings = new ArrayList<String>();
     var wanted = new Wanted(range, moment, revisionOf(moment, failures, warnings));
-    for (Source source : sources) {
+    for (PastSource source : sources) {
       if (source instanceof StoreSource && wanted.revision().isEmpty()) {
         continue;
       }
@@ -89,7 +89,7 @@ public final class PastSearch {
       }
     }
     Optional<Instant> time = wanted.time(store.now());
-    for (Source source : time.isPresent() ? sources : List.<Source>of()) {
+    for (PastSource source : time.isPresent() ? sources : List.<PastSource>of()) {
       var state = attempt(source, () -> source.before(time.orElseThrow(), wanted), failures);
       if (state.isPresent()) {
         warnings.addAll(failures.ofBackups);
@@ -130,7 +130,7 @@ public final class PastSearch {
     Optional<State> run() throws IOException;
   }
 
-  private Optional<State> attempt(Source source, Attempt attempt, Failures failures) {
+  private Optional<State> attempt(PastSource source, Attempt attempt, Failures failures) {
     try {
       return attempt.run();
     } catch (IOException | HistoryException failed) {

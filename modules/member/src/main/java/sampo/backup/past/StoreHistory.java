@@ -13,7 +13,7 @@ import sampo.etcd.etcdserverpb.ResponseHeader;
 import sampo.history.HistoryException;
 import sampo.history.Moment;
 import sampo.history.TimeMark;
-import sampo.history.Timeline;
+import sampo.history.RevisionFinder;
 import sampo.history.Times;
 import sampo.history.wire.FindRevisionRequest;
 import sampo.history.wire.FindRevisionResponse;
@@ -76,18 +76,18 @@ public final class StoreHistory {
   /// The revision at a moment, which may be compacted.
   ///
   /// @throws HistoryException if it cannot be determined
-  public Timeline.Found find(Moment moment) {
+  public RevisionFinder.Found find(Moment moment) {
     var request = FindRevisionRequest.newBuilder();
     return switch (moment) {
       case Moment.Revision(long revision) when revision > header.getRevision() ->
           throw HistoryException.futureRevision(revision, header.getRevision());
-      case Moment.Revision(long revision) -> new Timeline.Found(revision, "");
+      case Moment.Revision(long revision) -> new RevisionFinder.Found(revision, "");
       case Moment.At(var time) -> find(request.setTimeMillis(time.toEpochMilli()));
       case Moment.Ago(var age) -> find(request.setAgeMillis(age.toMillis()));
     };
   }
 
-  private Timeline.Found find(FindRevisionRequest.Builder request) {
+  private RevisionFinder.Found find(FindRevisionRequest.Builder request) {
     var found = facts == null ? null : keyspace.findRevision(request.build());
     if (found == null) {
       throw HistoryException.tooOld(
@@ -99,7 +99,7 @@ public final class StoreHistory {
           ? HistoryException.tooOld(found.getProblem())
           : new HistoryException(found.getProblem());
     }
-    return new Timeline.Found(found.getRevision(), found.getWarning());
+    return new RevisionFinder.Found(found.getRevision(), found.getWarning());
   }
 
   /// Whether a revision is not compacted.

@@ -6,7 +6,7 @@ import sampo.backup.undo.StoredKeys;
 import sampo.history.HistoryException;
 
 /// The history of the store, back to the last compaction.
-record StoreSource(StoreHistory store) implements Source {
+record StoreSource(StoreHistory store) implements PastSource {
 
   @Override
   public State exact(Wanted wanted) {

@@ -22,7 +22,7 @@ import sampo.etcd.etcdserverpb.TxnRequest;
 ///
 /// A missing key has the mod revision 0. So a key that is created and deleted again after the plan
 /// goes unnoticed, and is restored.
-public final class GuardedWrites implements Consumer<Step>, AutoCloseable {
+public final class GuardedWrites implements Consumer<UndoStep>, AutoCloseable {
 
   /// A line of the audit log lists 100 keys, and each step has one compare and one write.
   private static final int MAX_STEPS = 50;
@@ -31,21 +31,21 @@ public final class GuardedWrites implements Consumer<Step>, AutoCloseable {
   private static final int MAX_IN_FLIGHT = 8;
 
   private final Keyspace keyspace;
-  private final Consumer<Step> outcomes;
+  private final Consumer<UndoStep> outcomes;
   private final Semaphore slots = new Semaphore(MAX_IN_FLIGHT);
   private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
-  private List<Step> batch = new ArrayList<>();
+  private List<UndoStep> batch = new ArrayList<>();
   private long bytes;
 
   /// @param outcomes receives each step with the action that was taken, on several threads
-  public GuardedWrites(Keyspace keyspace, Consumer<Step> outcomes) {
+  public GuardedWrites(Keyspace keyspace, Consumer<UndoStep> outcomes) {
     this.keyspace = keyspace;
     this.outcomes = outcomes;
   }
 
   /// Adds a step. Blocks while too many transactions are in flight, and fails if one has failed.
   @Override
-  public void accept(Step step) {
+  public void accept(UndoStep step) {
     if (!step.action().writes()) {
       outcomes.accept(step);
       return;
@@ -85,7 +85,7 @@ public final class GuardedWrites implements Consumer<Step>, AutoCloseable {
     if (batch.isEmpty()) {
       return;
     }
-    List<Step> steps = batch;
+    List<UndoStep> steps = batch;
     batch = new ArrayList<>();
     bytes = 0;
     slots.acquireUninterruptibly();
@@ -102,7 +102,7 @@ public final class GuardedWrites implements Consumer<Step>, AutoCloseable {
         });
   }
 
-  private void write(List<Step> steps) {
+  private void write(List<UndoStep> steps) {
     Action obstacle = attempt(steps);
     if (obstacle == null) {
       steps.forEach(outcomes);
@@ -110,13 +110,13 @@ public final class GuardedWrites implements Consumer<Step>, AutoCloseable {
       write(steps.subList(0, steps.size() / 2));
       write(steps.subList(steps.size() / 2, steps.size()));
     } else {
-      Step step = steps.getFirst();
+      UndoStep step = steps.getFirst();
       outcomes.accept(obstacle == Action.CONFLICT && isDone(step) ? step : step.as(obstacle));
     }
   }
 
   /// Why the steps were not written; null if they were.
-  private @Nullable Action attempt(List<Step> steps) {
+  private @Nullable Action attempt(List<UndoStep> steps) {
     var txn = TxnRequest.newBuilder();
     steps.forEach(step -> txn.addCompare(guard(step)).addSuccess(operation(step)));
     try {
@@ -132,12 +132,12 @@ public final class GuardedWrites implements Consumer<Step>, AutoCloseable {
   }
 
   /// Whether the key is as wanted, as after an attempt whose response was lost.
-  private boolean isDone(Step step) {
+  private boolean isDone(UndoStep step) {
     var found = keyspace.range(RangeRequest.newBuilder().setKey(step.key()).build()).getKvsList();
     return step.isMetBy(found.isEmpty() ? null : found.getFirst());
   }
 
-  private static Compare.Builder guard(Step step) {
+  private static Compare.Builder guard(UndoStep step) {
     return Compare.newBuilder()
         .setKey(step.key())
         .setTarget(Compare.CompareTarget.MOD)
@@ -145,7 +145,7 @@ public final class GuardedWrites implements Consumer<Step>, AutoCloseable {
         .setModRevision(step.current() == null ? 0 : step.current().getModRevision());
   }
 
-  private static RequestOp.Builder operation(Step step) {
+  private static RequestOp.Builder operation(UndoStep step) {
     return step.past() == null
         ? RequestOp.newBuilder()
             .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(step.key()))

@@ -13,7 +13,7 @@ import sampo.etcd.mvccpb.KeyValue;
 
 /// Counts the steps of each action, and keeps the first keys of each. Writes of keys with a lease
 /// are kept apart, so that many other keys cannot hide them. Thread-safe.
-public final class Tally implements Consumer<Step> {
+public final class Tally implements Consumer<UndoStep> {
 
   /// The number of keys that are kept of each group.
   public static final int LISTED = 20;
@@ -40,7 +40,7 @@ public final class Tally implements Consumer<Step> {
   public record Group(long count, List<Sample> first) {
     private static final Group EMPTY = new Group(0, List.of());
 
-    private Group plus(Step step) {
+    private Group plus(UndoStep step) {
       if (count >= LISTED) {
         return new Group(count + 1, first);
       }
@@ -54,7 +54,7 @@ public final class Tally implements Consumer<Step> {
   private final Map<Action, Group> leased = new EnumMap<>(Action.class);
 
   @Override
-  public synchronized void accept(Step step) {
+  public synchronized void accept(UndoStep step) {
     var groups = step.action().writes() && step.lease() != 0 ? leased : plain;
     groups.put(step.action(), groups.getOrDefault(step.action(), Group.EMPTY).plus(step));
   }

@@ -18,7 +18,7 @@ import sampo.history.PastKeys;
 ///
 /// 1. [#plan] merges the past key-values with those of one current revision, both in key order. A
 ///    key whose value and lease are equal needs nothing, so a second run continues the first.
-/// 2. Each other key becomes a [Step], which holds the key's mod revision at that revision.
+/// 2. Each other key becomes a [UndoStep], which holds the key's mod revision at that revision.
 /// 3. [GuardedWrites] runs the steps that write, each only if that mod revision is unchanged.
 ///
 /// An undo is not atomic. It holds one page of each side in memory.
@@ -57,20 +57,20 @@ public final class Undo {
   /// @param past the key-values of the range that are wanted
   /// @param revision the revision to compare them with; 0 for the current one
   /// @return that revision. Undoing to it takes this undo back
-  public long plan(PastKeys past, long revision, Consumer<Step> steps) throws IOException {
+  public long plan(PastKeys past, long revision, Consumer<UndoStep> steps) throws IOException {
     var stored = new StoredKeys(keyspace, range, revision);
     var current = new Cursor(stored);
     var wanted = new Cursor(past);
     for (KeyValue then = wanted.next(), now = current.next(); then != null || now != null; ) {
       if (then != null && (now == null || KeyRange.isLess(then.getKey(), now.getKey()))) {
-        decide(new Step(Action.RESTORE, then.getKey(), then, null), steps);
+        decide(new UndoStep(Action.RESTORE, then.getKey(), then, null), steps);
         then = wanted.next();
       } else if (now != null) {
         if (then != null && then.getKey().equals(now.getKey())) {
-          decide(new Step(Action.REVERT, now.getKey(), then, now), steps);
+          decide(new UndoStep(Action.REVERT, now.getKey(), then, now), steps);
           then = wanted.next();
         } else {
-          decide(new Step(Action.REMOVE, now.getKey(), null, now), steps);
+          decide(new UndoStep(Action.REMOVE, now.getKey(), null, now), steps);
         }
         now = current.next();
       }
@@ -82,7 +82,7 @@ public final class Undo {
   ///
   /// @param revision the result of that plan. Keys that were written after it are not touched
   /// @param outcomes receives each step, with the action that was taken
-  public void apply(PastKeys past, long revision, Consumer<Step> outcomes) throws IOException {
+  public void apply(PastKeys past, long revision, Consumer<UndoStep> outcomes) throws IOException {
     try (var writes = new GuardedWrites(keyspace, outcomes)) {
       var _ = plan(past, revision, writes);
       writes.finish();
@@ -90,7 +90,7 @@ public final class Undo {
   }
 
   /// @param write the step that would make the key as it was
-  private void decide(Step write, Consumer<Step> steps) {
+  private void decide(UndoStep write, Consumer<UndoStep> steps) {
     if (write.isMetBy(write.current())) {
       return;
     }
@@ -112,7 +112,7 @@ public final class Undo {
     }
   }
 
-  private Step toPastState(Step write) {
+  private UndoStep toPastState(UndoStep write) {
     if (write.action() == Action.REVERT && !options.revertChanged()) {
       return write.as(Action.KEEP_CHANGED);
     }
@@ -124,7 +124,7 @@ public final class Undo {
 
   /// A key that came back without its lease would never expire. The key of a released lock would
   /// block it until the session ends, and without the key of a held lock it would get two owners.
-  private Step unlessHarmful(Step write) {
+  private UndoStep unlessHarmful(UndoStep write) {
     if (leases.size() >= MAX_CACHED_LEASES) {
       leases.clear();
     }

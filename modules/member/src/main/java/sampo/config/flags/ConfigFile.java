@@ -53,7 +53,7 @@ record ConfigFile(Path file, CommandSpec command) {
   /// @param notes one line for each key that has no effect
   /// @param unmet as [Configuration#unmet]
   record Content(
-      List<Flag> flags, Map<String, Source> sources, List<String> notes, List<String> unmet) {
+      List<Flag> flags, Map<String, FlagSource> sources, List<String> notes, List<String> unmet) {
 
     String[] arguments() {
       return flags.stream().map(Flag::asArgument).toArray(String[]::new);
@@ -114,11 +114,11 @@ record ConfigFile(Path file, CommandSpec command) {
   }
 
   /// Gives a flag the value of a variable, in place of the one that the file may have.
-  void override(Content content, String flag, Source variable) {
+  void override(Content content, String flag, FlagSource variable) {
     String value = GoSyntax.translate(command.findOption("--" + flag), variable.value());
     content.flags.removeIf(each -> each.name().equals(flag));
     content.flags.add(new Flag(flag, value));
-    Source line = content.sources.put(flag, variable);
+    FlagSource line = content.sources.put(flag, variable);
     if (line != null && !line.value().equals(variable.value())) {
       content.notes.add(
           "%s: %s has no effect, because %s is set"
@@ -288,12 +288,12 @@ record ConfigFile(Path file, CommandSpec command) {
     boolean isQuoted = entry.value instanceof ScalarNode scalar && !scalar.isPlain();
     var place = "\"%s\" in line %d".formatted(entry.key, entry.line);
     content.flags.add(new Flag(flag.name(), YamlValues.translate(option, flag.value(), isQuoted)));
-    var source = new Source(place, value);
-    Source before = content.sources.put(flag.name(), source);
+    var source = new FlagSource(place, value);
+    FlagSource before = content.sources.put(flag.name(), source);
     if (before != null && !before.value().equals(value)) {
       content.notes.add("%s: %s has no effect beside %s".formatted(file, before.place(), place));
     }
-    String note = Source.note(option, source);
+    String note = FlagSource.note(option, source);
     if (note != null) {
       content.notes.add(file + ": " + note);
     }

@@ -94,12 +94,12 @@ public record Environment(Map<String, String> variables) implements IDefaultValu
   }
 
   /// The `SAMPO_` variables of a recovery that are set, by flag.
-  Map<String, Source> overrides() {
-    Map<String, Source> overrides = new TreeMap<>();
+  Map<String, FlagSource> overrides() {
+    Map<String, FlagSource> overrides = new TreeMap<>();
     for (String flag : RECOVERY_FLAGS) {
       ownVariable(flag)
           .filter(this::isSet)
-          .forEach(name -> overrides.put(flag, new Source(name, value(name))));
+          .forEach(name -> overrides.put(flag, new FlagSource(name, value(name))));
     }
     return overrides;
   }
@@ -179,27 +179,27 @@ public record Environment(Map<String, String> variables) implements IDefaultValu
 
   /// Adds to an error about flags which variables have set them.
   public String explain(String message) {
-    return isSet(FlagNames.variable(CONFIG_FILE)) ? message : Source.explain(message, this::source);
+    return isSet(FlagNames.variable(CONFIG_FILE)) ? message : FlagSource.explain(message, this::source);
   }
 
   /// One line for each variable whose value is taken as it is, but probably not what was meant.
   List<String> overlooked(CommandSpec command) {
     return command.options().stream()
-        .map(option -> Source.note(option, source(flag(option))))
+        .map(option -> FlagSource.note(option, source(flag(option))))
         .filter(Objects::nonNull)
         .toList();
   }
 
-  private @Nullable Source source(String flag) {
+  private @Nullable FlagSource source(String flag) {
     return variablesOf(flag)
         .filter(this::isSet)
         .findFirst()
-        .map(variable -> new Source(variable, value(variable)))
+        .map(variable -> new FlagSource(variable, value(variable)))
         .orElse(null);
   }
 
   private List<String> values(OptionSpec option) {
-    Source source = RECOVERY_FLAGS.contains(flag(option)) ? source(flag(option)) : null;
+    FlagSource source = RECOVERY_FLAGS.contains(flag(option)) ? source(flag(option)) : null;
     if (source != null) {
       return List.of(GoSyntax.translate(option, source.value()));
     }

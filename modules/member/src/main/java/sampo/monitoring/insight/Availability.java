@@ -132,7 +132,7 @@ final class Availability {
             .map(at -> links.supervisor().offer(Remedy.start(List.of(at))))
             .orElse("");
     var gone =
-        " If it is gone for good, run `sampo member remove %s`.".formatted(Machine.word(member));
+        " If it is gone for good, run `sampo member remove %s`.".formatted(MemberSite.word(member));
     findings.add(
         new Finding(id, severity, links.name(member), text + (hasLeader ? gone : ""), start));
   }

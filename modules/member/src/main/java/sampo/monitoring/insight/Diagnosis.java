@@ -51,20 +51,20 @@ public final class Diagnosis {
   public static final long FENCE_MEMBER = 1;
 
   private final String member;
-  private final Machine machine;
+  private final MemberSite machine;
   private final List<Finding> findings = new ArrayList<>();
 
   /// @param member the name of the member
   public Diagnosis(String member) {
-    this(member, Machine.UNKNOWN);
+    this(member, MemberSite.UNKNOWN);
   }
 
-  public Diagnosis(String member, Machine machine) {
+  public Diagnosis(String member, MemberSite machine) {
     this.member = member;
     this.machine = machine;
   }
 
-  Machine machine() {
+  MemberSite machine() {
     return machine;
   }
 
@@ -210,7 +210,7 @@ public final class Diagnosis {
               + " Move --data-dir to a faster disk, or move other programs away from this one."
               + (isLeader && !successor.isEmpty()
                   ? " To spare the writes until then, run `sampo move-leader %s`."
-                      .formatted(Machine.word(successor))
+                      .formatted(MemberSite.word(successor))
                   : ""));
     }
   }
@@ -353,7 +353,7 @@ public final class Diagnosis {
   public void files(long open, long max) {
     if (open > max * ALMOST || max < FEW_FILES) {
       // Any other process may be in a container, whose ids mean other processes at the host.
-      boolean isUnit = machine.kind() == Machine.Kind.SYSTEMD;
+      boolean isUnit = machine.kind() == MemberSite.Kind.SYSTEMD;
       add(
           "open-files",
           open > max * ALMOST ? critical : warning,

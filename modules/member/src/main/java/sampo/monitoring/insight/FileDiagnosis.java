@@ -27,11 +27,11 @@ public record FileDiagnosis(Diagnosis found) {
   private static final Duration ROTATION_STEP = Duration.ofDays(1);
 
   private static final int NAMED_CLIENTS = 20;
-  private static final String RENEW = Machine.IN_DIRECTORY + Machine.INIT + " --renew";
+  private static final String RENEW = MemberSite.IN_DIRECTORY + MemberSite.INIT + " --renew";
   private static final String NEW_PASSWORD =
-      Machine.IN_DIRECTORY
+      MemberSite.IN_DIRECTORY
           + "openssl rand -hex 16 | "
-          + Machine.INIT
+          + MemberSite.INIT
           + " --root-password-file /dev/stdin"
           + " && sampo user passwd root --interactive=false <\"$dir\"/admin/root-password";
 
@@ -148,7 +148,7 @@ public record FileDiagnosis(Diagnosis found) {
     String installs =
         members
             .filter(member -> member.place().isOfInit())
-            .filter(member -> member.place().kind() == Machine.Kind.SYSTEMD)
+            .filter(member -> member.place().kind() == MemberSite.Kind.SYSTEMD)
             .map(member -> " && " + member.place().install(member.member()))
             .collect(Collectors.joining());
     UnaryOperator<String> completed =
@@ -170,7 +170,7 @@ public record FileDiagnosis(Diagnosis found) {
         ("%s remains from a recovery. After the next loss, it could make the member overlook other"
                 + " members or newer backups. Remove it; the member needs no restart.")
             .formatted(file),
-        found.machine().run("rm " + Machine.word(file.toString())));
+        found.machine().run("rm " + MemberSite.word(file.toString())));
   }
 
   /// @param fault why the next startup would reject the data directory

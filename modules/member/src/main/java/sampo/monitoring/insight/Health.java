@@ -43,7 +43,7 @@ public record Health(
     @Nullable State state,
     @Nullable DataIdentity data,
     @Nullable Map<String, String> waiting,
-    @Nullable Machine machine,
+    @Nullable MemberSite machine,
     @Nullable Map<String, String> peerUrls) {
 
   /// The time in which the members that run have connected to one that starts.
@@ -56,8 +56,8 @@ public record Health(
   public record State(long uptimeSeconds, boolean lostData, boolean diskFails) {}
 
   /// The machine, as far as it is known.
-  Machine place() {
-    return machine == null ? Machine.UNKNOWN : machine;
+  MemberSite place() {
+    return machine == null ? MemberSite.UNKNOWN : machine;
   }
 
   /// The peer URL of the member with an id, if this report has it.

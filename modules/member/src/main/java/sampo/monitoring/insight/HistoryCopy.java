@@ -5,17 +5,17 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 
-/// The [History] of another member, assembled from its latest points. It outlives that member, so
+/// The [RecentMetrics] of another member, assembled from its latest points. It outlives that member, so
 /// that an operator sees what led to a failure.
 ///
 /// The copy consists of runs of points without a gap, and has at most the points of one history.
 /// Not thread-safe.
 public final class HistoryCopy {
 
-  private final List<History.Hour> runs = new ArrayList<>();
+  private final List<RecentMetrics.Hour> runs = new ArrayList<>();
 
   /// Adds the latest points of the member. They replace those of the same times.
-  public void add(History.Hour latest) {
+  public void add(RecentMetrics.Hour latest) {
     if (latest.points() == 0) {
       return;
     }
@@ -26,21 +26,21 @@ public final class HistoryCopy {
     } else {
       runs.add(latest);
     }
-    dropOldest(runs.stream().mapToInt(History.Hour::points).sum() - History.POINTS);
+    dropOldest(runs.stream().mapToInt(RecentMetrics.Hour::points).sum() - RecentMetrics.POINTS);
   }
 
-  private static long millis(History.Hour run) {
+  private static long millis(RecentMetrics.Hour run) {
     return run.stepSeconds() * 1000;
   }
 
-  private static boolean haveSameSeries(History.Hour one, History.Hour other) {
+  private static boolean haveSameSeries(RecentMetrics.Hour one, RecentMetrics.Hour other) {
     return one.stepSeconds() == other.stepSeconds()
         && one.series().keySet().equals(other.series().keySet());
   }
 
   /// The first `kept` points of `run`, followed by `latest`. The time of `latest` counts, so that
   /// the drift of a clock does not add up.
-  private static History.Hour joined(History.Hour run, int kept, History.Hour latest) {
+  private static RecentMetrics.Hour joined(RecentMetrics.Hour run, int kept, RecentMetrics.Hour latest) {
     var series = new LinkedHashMap<>(run.series());
     latest
         .series()
@@ -49,7 +49,7 @@ public final class HistoryCopy {
           System.arraycopy(values, 0, all, kept, values.length);
           series.put(name, all);
         });
-    return new History.Hour(run.stepSeconds(), latest.from() - kept * millis(run), series);
+    return new RecentMetrics.Hour(run.stepSeconds(), latest.from() - kept * millis(run), series);
   }
 
   private void dropOldest(int points) {
@@ -64,7 +64,7 @@ public final class HistoryCopy {
   }
 
   /// The runs, the oldest first.
-  public List<History.Hour> runs() {
+  public List<RecentMetrics.Hour> runs() {
     return List.copyOf(runs);
   }
 }

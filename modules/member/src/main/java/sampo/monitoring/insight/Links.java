@@ -40,7 +40,7 @@ record Links(List<Health> members, Map<String, Silence> silent) {
         .map(Health::machine)
         .filter(Objects::nonNull)
         .findFirst()
-        .orElse(Machine.UNKNOWN)
+        .orElse(MemberSite.UNKNOWN)
         .supervisor();
   }
 

@@ -82,7 +82,7 @@ record Splits(List<Health> members, List<Contact> contacts) {
         others.stream()
             .filter(side -> !side.endpoint.isEmpty())
             .findFirst()
-            .map(side -> SAVE_AT.formatted(Machine.word(side.endpoint)))
+            .map(side -> SAVE_AT.formatted(MemberSite.word(side.endpoint)))
             .orElse("");
     String keep = new Links(List.of(kept.health), Map.of()).sentence(keepSide(kept, others, sides));
     return finding.with(finding.severity(), finding.text() + save + keep);

@@ -7,7 +7,7 @@
 /// | [Trace] | one request, from its arrival to its end |
 /// | [Stages] | where the time of a request went |
 /// | [HeavyHitters] | the busiest prefixes and clients, in bounded memory |
-/// | [History] | a measurement every ten seconds, for an hour |
+/// | [RecentMetrics] | a measurement every ten seconds, for an hour |
 @NullMarked
 package sampo.monitoring.insight;
 

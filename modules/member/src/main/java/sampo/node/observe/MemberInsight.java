@@ -24,7 +24,7 @@ import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.health.HealthChecks;
 import sampo.health.WaitingMembers;
 import sampo.monitoring.insight.Delays;
-import sampo.monitoring.insight.History;
+import sampo.monitoring.insight.RecentMetrics;
 import sampo.monitoring.insight.Insight;
 import sampo.monitoring.insight.LimitedPrefix;
 import sampo.monitoring.metrics.ProcessMetrics;
@@ -45,7 +45,7 @@ public final class MemberInsight {
 
   private final MemberComponents parts;
   private final Hub hub;
-  private final History history;
+  private final RecentMetrics history;
   private final Delays delays;
   private final HealthChecks health;
   private final PeerHistories copies;
@@ -67,7 +67,7 @@ public final class MemberInsight {
             (id, report) -> parts.instruments().reports().others().ask(id, report),
             id -> parts.leaderHistory().isConnected(new MemberId(id)));
     this.history =
-        new History(
+        new RecentMetrics(
             series(parts, hub),
             () -> endStep(members.get()),
             parts.time()::nanoTime,

@@ -15,7 +15,7 @@ import java.util.function.LongPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sampo.api.dashboard.Reports;
-import sampo.monitoring.insight.History;
+import sampo.monitoring.insight.RecentMetrics;
 import sampo.monitoring.insight.HistoryCopy;
 
 /// Copies the histories of the other members, so that the web page has the last hour of a member
@@ -103,7 +103,7 @@ final class PeerHistories {
     return all;
   }
 
-  static JsonObject json(History.Hour hour) {
+  static JsonObject json(RecentMetrics.Hour hour) {
     var series = new JsonObject();
     hour.series()
         .forEach((name, values) -> {
@@ -118,13 +118,13 @@ final class PeerHistories {
     return json;
   }
 
-  private static History.Hour hour(JsonObject json) {
+  private static RecentMetrics.Hour hour(JsonObject json) {
     var series = new LinkedHashMap<String, double[]>();
     for (var one : json.getAsJsonObject("series").entrySet()) {
       var values = one.getValue().getAsJsonArray().asList().stream();
       series.put(one.getKey(), values.mapToDouble(value -> value.getAsDouble()).toArray());
     }
-    return new History.Hour(
+    return new RecentMetrics.Hour(
         json.get("stepSeconds").getAsLong(), json.get("from").getAsLong(), series);
   }
 }

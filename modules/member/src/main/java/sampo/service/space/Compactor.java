@@ -129,7 +129,7 @@ public final class Compactor {
   private final Sources sources;
   private final LongSupplier wanted;
   private final Duration timeout;
-  private final Retention retention;
+  private final CompactionRetention retention;
   private final RevisionAges recent;
   private final long firstRevision;
 
@@ -174,7 +174,7 @@ public final class Compactor {
     View view = sources.store.view();
     this.firstRevision = view.revision();
     this.retention =
-        new Retention(
+        new CompactionRetention(
             settings.autoCompaction(),
             sources.ages,
             sources.thread,

@@ -17,7 +17,7 @@ import sampo.monitoring.insight.KeyPrefix;
 /// Growth is measured exactly: from shortly before the runaway was found, or else from the first
 /// request for a new key. A key is rejected only if there is evidence against each of its prefixes:
 ///
-/// 1. The prefix has grown by [#GROWN].
+/// 1. The prefix has grown by [#MIN_GROWTH_FRACTION].
 /// 2. Or several prefixes of its depth have done so together, and it has a fair share in that.
 /// 3. Or it had no keys, and several such prefixes have done so, as with `/jobs/ID/state`.
 ///
@@ -28,16 +28,16 @@ import sampo.monitoring.insight.KeyPrefix;
 final class GrownPrefixes {
 
   /// The fraction of a limit from which growth counts.
-  private static final double GROWN = 0.0025;
+  private static final double MIN_GROWTH_FRACTION = 0.0025;
 
-  /// Fewer prefixes are stopped one by one.
-  private static final int SEVERAL = 6;
+  /// The fewest prefixes whose growth counts together. Fewer are stopped one by one.
+  private static final int MIN_PREFIXES_OF_GROUP = 6;
 
   /// So many prefixes that grow are evidence, however small they are.
-  private static final int MANY = 1000;
+  private static final int PREFIXES_OF_ANY_SIZE = 1000;
 
   /// Bounds the memory. Other prefixes have no evidence against them.
-  private static final int MAX_MEASURED = 10 * MANY;
+  private static final int MAX_MEASURED = 10 * PREFIXES_OF_ANY_SIZE;
 
   /// Bounds the findings and the labels of metrics.
   private static final int MAX_NAMES = 50;
@@ -132,7 +132,7 @@ final class GrownPrefixes {
 
   private boolean hasGrown(Start start, long size, Sizes sizes) {
     Long share = shares.get(start.kind);
-    return (size - start.size) * sizes.unit >= GROWN
+    return (size - start.size) * sizes.unit >= MIN_GROWTH_FRACTION
         || (share != null && (start.kind.wasEmpty || size - start.size >= share));
   }
 
@@ -151,7 +151,7 @@ final class GrownPrefixes {
         growths.computeIfAbsent(start.kind, _ -> new ArrayList<>()).add(growth);
       }
     });
-    if (measured.size() > MAX_MEASURED - MANY) {
+    if (measured.size() > MAX_MEASURED - PREFIXES_OF_ANY_SIZE) {
       measured.keySet().retainAll(grown.keySet());
     }
     shares.clear();
@@ -171,13 +171,13 @@ final class GrownPrefixes {
     long count = growths.stream().filter(growth -> growth >= share).count();
     // Prefixes without a parent have nothing in common with the next one.
     boolean hasParent = !(root.isEmpty() && kind.equals(new Kind(1, true)));
-    if (hasParent && (growths.size() >= MANY || (count >= SEVERAL && sum * sizes.unit >= GROWN))) {
+    if (hasParent && (growths.size() >= PREFIXES_OF_ANY_SIZE || (count >= MIN_PREFIXES_OF_GROUP && sum * sizes.unit >= MIN_GROWTH_FRACTION))) {
       shares.put(kind, share);
     }
   }
 
   /// An operator deletes what is named. So a prefix such as `/registry/`, whose children are kinds
-  /// of keys ([KeyPrefix]), is named only if these do not explain its growth.
+  /// of keys ([sampo.monitoring.insight.KeyPrefix]), is named only if these do not explain its growth.
   private Stream<ByteString> names(ByteString prefix, int depth) {
     var grown = children.getOrDefault(prefix, List.of());
     boolean hasKinds = prefix.isEmpty() || Runaways.isFirstSegment(prefix);

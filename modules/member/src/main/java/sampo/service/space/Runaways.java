@@ -38,22 +38,22 @@ record Runaways(Sample before, Sample now, Set<ByteString> known) {
   /// The most segments of a key that count as prefixes, which bounds the work for it.
   private static final int MAX_DEPTH = 8;
 
-  /// From this level on, all prefixes that have doubled count together, whatever their parents are.
-  private static final double LAST = 0.925;
+  /// From this fraction of the limit on, all prefixes that have doubled count together, whatever their parents are.
+  private static final double FILL_TO_COUNT_TOGETHER = 0.925;
 
-  /// A member that starts above this level has missed the growth. Less of it then suffices, or each
+  /// A member that starts above this fraction of the limit has missed the growth. Less of it then suffices, or each
   /// restart would give away a third of the room.
-  private static final double LATE = 0.89;
+  private static final double FILL_OF_LATE_STARTUP = 0.89;
 
   /// In a store that is all but full, every prefix would be larger than the room.
-  private static final double LEAST_ROOM = 0.03;
+  private static final double MIN_ROOM_FRACTION = 0.03;
 
   /// The most keys by which two samples of the same prefix differ by rounding.
-  private static final int NOISE = 2;
+  private static final int ROUNDING_KEYS = 2;
 
   /// The most keys of a tiny prefix in a sample. Rounding hides some growth of prefixes of just
   /// this size, and the more, the more of them fit into a sample.
-  private static final int TINY = 5;
+  private static final int MAX_KEYS_OF_TINY_PREFIX = 5;
 
   /// @param keys each stands for the fraction `step` of the limit
   /// @param fill the fraction of the limit that is in use, without history
@@ -103,7 +103,7 @@ record Runaways(Sample before, Sample now, Set<ByteString> known) {
             .filter(one -> one.getValue().hasDoubledOrHalved())
             .mapToDouble(one -> growth(one.getValue().outside(isKnown ? List.of() : found)))
             .sum();
-    if (now.fill >= (isKnown ? LAST - LEAST_ROOM : LAST) && ofDoubled > allowed(isKnown)) {
+    if (now.fill >= (isKnown ? FILL_TO_COUNT_TOGETHER - MIN_ROOM_FRACTION : FILL_TO_COUNT_TOGETHER) && ofDoubled > allowed(isKnown)) {
       found.add(ByteString.EMPTY);
     }
     return found;
@@ -114,7 +114,7 @@ record Runaways(Sample before, Sample now, Set<ByteString> known) {
     var byPrefix =
         new Keys(before.keys, now.keys)
             .by(key -> prefixesOf(key).stream().reduce(ByteString.EMPTY, (_, longer) -> longer));
-    byPrefix.values().removeIf(keys -> growth(keys) <= NOISE * now.step);
+    byPrefix.values().removeIf(keys -> growth(keys) <= ROUNDING_KEYS * now.step);
     byPrefix.remove(ByteString.EMPTY);
     return byPrefix.keySet();
   }
@@ -154,7 +154,7 @@ record Runaways(Sample before, Sample now, Set<ByteString> known) {
     var parent = child(ByteString.EMPTY, key, '/');
     Keys keys = requireNonNull(usual.get(prefix));
     boolean isId =
-        keys.before.isEmpty() ? keys.now.size() * now.step < LEAST_ROOM : keys.now.size() <= TINY;
+        keys.before.isEmpty() ? keys.now.size() * now.step < MIN_ROOM_FRACTION : keys.now.size() <= MAX_KEYS_OF_TINY_PREFIX;
     return isId && !parent.isEmpty() ? parent : prefix;
   }
 
@@ -195,12 +195,12 @@ record Runaways(Sample before, Sample now, Set<ByteString> known) {
 
   /// The least size of a runaway.
   private double least(boolean isKnown) {
-    return Math.max(LEAST_ROOM, 1 - now.fill) / (isKnown ? 2 : 1);
+    return Math.max(MIN_ROOM_FRACTION, 1 - now.fill) / (isKnown ? 2 : 1);
   }
 
   /// The most growth of a prefix that is no runaway.
   private double allowed(boolean isKnown) {
-    return Math.max(least(isKnown) / (before.fill < LATE ? 2 : 10), NOISE * now.step);
+    return Math.max(least(isKnown) / (before.fill < FILL_OF_LATE_STARTUP ? 2 : 10), ROUNDING_KEYS * now.step);
   }
 
   private double growth(Keys keys) {

@@ -116,7 +116,7 @@ final class DiagnosisTest {
             .toJsonTree(member(1, "0.7.0", null, null, List.of("2", "3")).health())
             .getAsJsonObject();
     var unit =
-        new Machine(Machine.Kind.SYSTEMD, "m1", "sampo", "", 1, "/etc/sampo/sampo.yml", true, "/d");
+        new MemberSite(MemberSite.Kind.SYSTEMD, "m1", "sampo", "", 1, "/etc/sampo/sampo.yml", true, "/d");
     json.add("machine", new Gson().toJsonTree(unit));
     json.add(
         "peerUrls",
@@ -448,7 +448,7 @@ final class DiagnosisTest {
             null,
             null,
             null,
-            Machine.UNKNOWN,
+            MemberSite.UNKNOWN,
             null);
     return new Answer(health, number);
   }

@@ -12,12 +12,12 @@ final class HistoryCopyTest {
   private final HistoryCopy copy = new HistoryCopy();
 
   /// The points from `first` to `last`, whose values are their numbers.
-  private static History.Hour points(int first, int last, long lateMillis) {
+  private static RecentMetrics.Hour points(int first, int last, long lateMillis) {
     var values = IntStream.rangeClosed(first, last).asDoubleStream().toArray();
-    return new History.Hour(10, first * 10_000L + lateMillis, Map.of("keys", values));
+    return new RecentMetrics.Hour(10, first * 10_000L + lateMillis, Map.of("keys", values));
   }
 
-  private static double[] keys(History.Hour run) {
+  private static double[] keys(RecentMetrics.Hour run) {
     return run.series().get("keys");
   }
 
@@ -36,17 +36,17 @@ final class HistoryCopyTest {
     copy.add(points(0, 3, 0));
     copy.add(points(9, 8, 0));
     copy.add(points(20, 21, 0));
-    assertThat(copy.runs()).extracting(History.Hour::from).containsExactly(0L, 200_000L);
+    assertThat(copy.runs()).extracting(RecentMetrics.Hour::from).containsExactly(0L, 200_000L);
     copy.add(points(20, 378, 0));
-    assertThat(copy.runs()).extracting(History.Hour::from).containsExactly(30_000L, 200_000L);
+    assertThat(copy.runs()).extracting(RecentMetrics.Hour::from).containsExactly(30_000L, 200_000L);
     copy.add(points(378, 379, 0));
-    assertThat(copy.runs()).extracting(History.Hour::from).containsExactly(200_000L);
+    assertThat(copy.runs()).extracting(RecentMetrics.Hour::from).containsExactly(200_000L);
   }
 
   @Test
   void aReleaseWithOtherSeriesBeginsANewRun() {
     copy.add(points(0, 3, 0));
-    copy.add(new History.Hour(10, 40_000, Map.of("other", new double[] {1})));
+    copy.add(new RecentMetrics.Hour(10, 40_000, Map.of("other", new double[] {1})));
     assertThat(copy.runs()).hasSize(2);
   }
 }

@@ -9,12 +9,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// A member keeps one measurement every ten seconds, for an hour.
-final class HistoryTest {
+final class RecentMetricsTest {
 
   private long seconds;
   private int steps;
-  private final History history =
-      new History(
+  private final RecentMetrics history =
+      new RecentMetrics(
           Map.of("keys", () -> 2.0 * seconds),
           () -> steps++,
           () -> TimeUnit.SECONDS.toNanos(seconds),
@@ -57,7 +57,7 @@ final class HistoryTest {
   @CsvSource({"20, 10", "400, 10", "400, 120", "100, 900"})
   void aBurstIsNoGrowthOnceItHasEnded(int begins, int lasts) {
     var burst =
-        new History(
+        new RecentMetrics(
             Map.of("bytes", () -> seconds + 1e6 * Math.clamp(seconds - begins, 0, lasts)),
             () -> {},
             () -> TimeUnit.SECONDS.toNanos(seconds),

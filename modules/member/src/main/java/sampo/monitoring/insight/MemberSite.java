@@ -15,7 +15,7 @@ import sampo.util.text.Characters;
 /// @param settingsFile the `--config-file`; empty if there is none
 /// @param isOfInit whether the member has the files of `sampo init`
 /// @param dataDir an absolute path
-public record Machine(
+public record MemberSite(
     Kind kind,
     String host,
     String name,
@@ -34,7 +34,7 @@ public record Machine(
   }
 
   /// The machine of a member whose release does not report one.
-  static final Machine UNKNOWN = new Machine(Kind.PROCESS, "", "", "", 0, "", false, "");
+  static final MemberSite UNKNOWN = new MemberSite(Kind.PROCESS, "", "", "", 0, "", false, "");
 
   /// Sets `$dir` to the directory of `sampo init` whose `admin/env` the shell has read. The default
   /// directory may be that of another cluster, as beside a staging copy.
@@ -46,7 +46,7 @@ public record Machine(
   private static final Pattern PLAIN = Pattern.compile("[\\w./@:,=+-]+");
 
   /// A later release may report a kind that this one does not know.
-  public Machine {
+  public MemberSite {
     kind = Objects.requireNonNullElse(kind, Kind.PROCESS);
   }
 

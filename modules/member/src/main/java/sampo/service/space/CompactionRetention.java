@@ -21,7 +21,7 @@ import sampo.state.mvcc.View;
 /// A restart can keep history longer by the time of the stop and up to 6 minutes more. The count
 /// begins at zero when the retention is turned on. A backup has no recorded times, so its revisions
 /// age from the restore on, as in etcd.
-final class Retention {
+final class CompactionRetention {
 
   /// Without a retention, history of this age goes once the store is three quarters full. Under
   /// Kubernetes, clients expect no more.
@@ -53,7 +53,7 @@ final class Retention {
   /// @param writer runs what reads or writes the disk
   /// @param wallClock in milliseconds
   /// @param now nanoseconds of the monotonic clock
-  Retention(
+  CompactionRetention(
       AutoCompaction setting,
       Compactor.AgesFile file,
       Executor writer,

@@ -18,7 +18,7 @@ import java.util.OptionalLong;
 ///
 /// So a clock that is steadily wrong goes unnoticed, and so can a step during a restart or a change
 /// of leader, or two steps that cancel out.
-public final class Timeline {
+public final class RevisionFinder {
 
   /// A longer interval between the marks of two processes may be the error of one clock.
   private static final long HANDOVER_MILLIS = 60_000;
@@ -47,14 +47,14 @@ public final class Timeline {
   /// @param marks in the order of their revisions; only a logarithmic number of them is read
   /// @param steps the ascending positions of the marks that [follow a step][TimeMark#followsStep]
   /// @param newestRevision the revision of the store
-  public Timeline(List<TimeMark> marks, List<Integer> steps, long newestRevision) {
+  public RevisionFinder(List<TimeMark> marks, List<Integer> steps, long newestRevision) {
     this.marks = marks;
     this.steps = steps;
     this.newestRevision = newestRevision;
   }
 
   /// @param marks in the order of their revisions
-  public static Timeline of(Iterable<TimeMark> marks, long newestRevision) {
+  public static RevisionFinder of(Iterable<TimeMark> marks, long newestRevision) {
     var all = new ArrayList<TimeMark>();
     var steps = new ArrayList<Integer>();
     for (TimeMark mark : marks) {
@@ -63,7 +63,7 @@ public final class Timeline {
       }
       all.add(mark);
     }
-    return new Timeline(all, steps, newestRevision);
+    return new RevisionFinder(all, steps, newestRevision);
   }
 
   /// As [#find], for a process that has not watched the clock.

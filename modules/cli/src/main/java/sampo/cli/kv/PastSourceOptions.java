@@ -18,7 +18,7 @@ import sampo.history.HistoryException;
 import sampo.history.Moment;
 
 /// The options that say where a past state is read. [PastSearch] chooses among these sources.
-final class SourceOptions {
+final class PastSourceOptions {
 
   @Option(
       names = "--from",

@@ -16,7 +16,7 @@ import sampo.etcd.etcdserverpb.TxnResponse;
 import sampo.etcd.mvccpb.KeyValue;
 
 /// Chooses the requests of one client at random, from a seed and the responses so far.
-final class Workload {
+final class RequestChooser {
 
   /// The next request to send.
   record Invocation(Kind kind, Message request) {}
@@ -31,7 +31,7 @@ final class Workload {
   private int values;
 
   /// @param onlyCompares whether some linearizable reads are transactions that only compare
-  Workload(Keys keys, int client, RandomGenerator random, boolean onlyCompares) {
+  RequestChooser(Keys keys, int client, RandomGenerator random, boolean onlyCompares) {
     this.onlyCompares = onlyCompares;
     this.keys = keys;
     this.client = client;

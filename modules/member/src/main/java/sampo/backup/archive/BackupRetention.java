@@ -24,7 +24,7 @@ import sampo.raft.Lineage;
 /// 4. It has a [SavedBackup#LAST] file.
 ///
 /// The newest backup is the one with the highest revision, whatever the clock has shown.
-public final class Retention {
+public final class BackupRetention {
 
   private final MemberFiles all;
   private final MemberFiles own;
@@ -45,7 +45,7 @@ public final class Retention {
 
   /// @param all a listing
   /// @param lineage that of the member's store, read after the listing
-  public Retention(MemberFiles all, Lineage lineage) {
+  public BackupRetention(MemberFiles all, Lineage lineage) {
     this.all = all;
     Lineage whole = all.extend(lineage);
     this.own = all.within(whole);

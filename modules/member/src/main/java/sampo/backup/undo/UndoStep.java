@@ -9,11 +9,11 @@ import sampo.etcd.mvccpb.KeyValue;
 /// @param past null if the key did not exist
 /// @param current the key when the plan was made; null if it did not exist. The key is written only
 ///   while it still has this mod revision
-public record Step(
+public record UndoStep(
     Action action, ByteString key, @Nullable KeyValue past, @Nullable KeyValue current) {
 
-  Step as(Action outcome) {
-    return new Step(outcome, key, past, current);
+  UndoStep as(Action outcome) {
+    return new UndoStep(outcome, key, past, current);
   }
 
   /// The lease that the key had, or else the one that it has; 0 for none.

@@ -9,7 +9,7 @@ import sampo.etcd.KeyRange;
 
 /// The keys of a command: one key, a half-open range, all keys with a prefix, or all keys from one
 /// on.
-public final class Keys {
+public final class KeySelection {
 
   private static final int LAST_BYTE = 0xff;
 

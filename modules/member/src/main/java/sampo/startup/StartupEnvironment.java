@@ -6,7 +6,7 @@ import sampo.config.Identity;
 
 /// The files and connections on which a [Startup] acts. Each method may block. An [IOException] is
 /// a failure of the data directory, and ends the process.
-public interface Machine {
+public interface StartupEnvironment {
 
   /// A step with the backups or with Kubernetes has failed, and may succeed later. The message is
   /// for an operator.
@@ -28,7 +28,7 @@ public interface Machine {
   Disk.Inspected inspect() throws InterruptedException;
 
   /// Reads the backup location. A failure is a part of the result.
-  Backups readBackups();
+  BackupDirContents readBackups();
 
   /// Asks the member at an address to add this one. The request may be lost.
   void requestJoin(String address);

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 ///   in for the records, which releases up to 0.4.0 do not write
 /// @param isDeclarationUsed whether the member's declared state was restored before, and has
 ///   backups of its own
-public record Backups(
+public record BackupDirContents(
     Status status,
     String location,
     boolean isBucket,
@@ -34,10 +34,10 @@ public record Backups(
     boolean isDeclarationUsed) {
 
   /// The location is read only if the decision needs it.
-  public static final Backups UNREAD = without(Status.UNREAD);
+  public static final BackupDirContents UNREAD = without(Status.UNREAD);
 
   /// The member has no location.
-  public static final Backups NONE = without(Status.READ);
+  public static final BackupDirContents NONE = without(Status.READ);
 
   public enum Status {
     UNREAD,
@@ -45,15 +45,15 @@ public record Backups(
     READ
   }
 
-  public Backups {
+  public BackupDirContents {
     Stream.of(status, location, problem).forEach(Objects::requireNonNull);
     timelines = List.copyOf(timelines);
     records = List.copyOf(records);
     lastWriters = Set.copyOf(lastWriters);
   }
 
-  private static Backups without(Status status) {
-    return new Backups(status, "", false, "", List.of(), 0, List.of(), Set.of(), false);
+  private static BackupDirContents without(Status status) {
+    return new BackupDirContents(status, "", false, "", List.of(), 0, List.of(), Set.of(), false);
   }
 
   /// The end of a timeline.

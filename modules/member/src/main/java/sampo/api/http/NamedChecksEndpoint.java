@@ -17,7 +17,7 @@ import sampo.util.threads.Failures;
 /// `/livez` and `/readyz`: a set of named checks. Each check also has a path of its own, such as
 /// `/readyz/linearizable_read`. `verbose` lists the checks even if all succeed; `exclude=name`
 /// leaves one out.
-final class HealthChecks {
+final class NamedChecksEndpoint {
 
   /// A check. Its result is the reason of the failure; null for success.
   private interface Check extends Supplier<CompletionStage<@Nullable String>> {}
@@ -39,22 +39,22 @@ final class HealthChecks {
   private final HealthMetrics metrics;
   private final Map<String, Check> checks = new LinkedHashMap<>();
 
-  private HealthChecks(String type, HealthMetrics metrics) {
+  private NamedChecksEndpoint(String type, HealthMetrics metrics) {
     this.type = type;
     this.metrics = metrics;
   }
 
   /// The checks that decide whether this process should be restarted.
-  static HealthChecks live(MemberHealth health, HealthMetrics metrics) {
-    var live = new HealthChecks("livez", metrics);
+  static NamedChecksEndpoint live(MemberHealth health, HealthMetrics metrics) {
+    var live = new NamedChecksEndpoint("livez", metrics);
     live.checks.put("serializable_read", () -> read(health, true));
     live.checks.put("disk", () -> disk(health));
     return live;
   }
 
   /// The checks that decide whether clients should use this member.
-  static HealthChecks ready(MemberHealth health, HealthMetrics metrics) {
-    var ready = new HealthChecks("readyz", metrics);
+  static NamedChecksEndpoint ready(MemberHealth health, HealthMetrics metrics) {
+    var ready = new NamedChecksEndpoint("readyz", metrics);
     ready.checks.put(
         "data_corruption",
         () -> now(health.alarms().contains(AlarmType.CORRUPT) ? "alarm activated: CORRUPT" : null));
@@ -91,7 +91,7 @@ final class HealthChecks {
   private CompletionStage<Response> run(List<String> names, Request request) {
     CompletionStage<List<Outcome>> outcomes = CompletableFuture.completedFuture(List.of());
     for (var name : names) {
-      outcomes = outcomes.thenCombine(run(name), HealthChecks::append);
+      outcomes = outcomes.thenCombine(run(name), NamedChecksEndpoint::append);
     }
     return outcomes.thenApply(all -> answer(all, request.query().containsKey("verbose")));
   }

@@ -16,7 +16,7 @@ import sampo.util.text.Characters;
 ///
 /// @param place a variable of the environment, or a key and its line in a file
 /// @param value as it stands there
-record Source(String place, String value) {
+record FlagSource(String place, String value) {
 
   private static final Set<String> NAMES = Set.of("--name", "--initial-cluster-token");
 
@@ -25,11 +25,11 @@ record Source(String place, String value) {
   /// Adds to a message about flags where they were set, and what is easily overlooked there.
   ///
   /// @param sources the source of a flag; null if nothing but the command line can have set it
-  static String explain(String message, Function<String, @Nullable Source> sources) {
+  static String explain(String message, Function<String, @Nullable FlagSource> sources) {
     List<String> places = new ArrayList<>();
     var names = FLAG.matcher(message).results().map(MatchResult::group).toList();
     for (String name : new LinkedHashSet<>(names)) {
-      Source source = sources.apply(name.substring(2));
+      FlagSource source = sources.apply(name.substring(2));
       if (source != null) {
         var overlooked = Characters.overlooked(source.value);
         places.add(
@@ -44,7 +44,7 @@ record Source(String place, String value) {
   ///
   /// @param source the source of the flag; null if nothing but the command line can have set it
   /// @return null if there is nothing to say
-  static @Nullable String note(OptionSpec option, @Nullable Source source) {
+  static @Nullable String note(OptionSpec option, @Nullable FlagSource source) {
     boolean isTakenAsItIs =
         option.type().equals(Path.class) || NAMES.contains(option.longestName());
     var overlooked =

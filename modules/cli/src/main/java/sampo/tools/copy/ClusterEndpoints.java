@@ -9,4 +9,4 @@ import sampo.tools.client.Dial;
 /// @param members the endpoints
 /// @param dial creates a connection to one of them
 /// @param timeout of one request
-public record Endpoints(List<String> members, Dial dial, Duration timeout) {}
+public record ClusterEndpoints(List<String> members, Dial dial, Duration timeout) {}

@@ -20,7 +20,7 @@ import sampo.state.mvcc.StoreTail.Position;
 
 /// The rules of the retention at their boundaries, on file names alone. Backup `n` is at index `10
 /// * n`, and the segments `n-` and `n+` lead from it to the next one.
-final class RetentionTest {
+final class BackupRetentionTest {
 
   private static final Owner OWNER = new Owner("m1", 7);
   private static final Instant SUNDAY = Instant.parse("2026-01-04T00:00:00Z");
@@ -85,9 +85,9 @@ final class RetentionTest {
     names.put(file, name);
   }
 
-  private Retention retention() throws IOException {
+  private BackupRetention retention() throws IOException {
     try (var destination = Location.parse(directory.toString()).open(Encryption.NONE)) {
-      return new Retention(MemberFiles.list(destination, OWNER, false), LINEAGE);
+      return new BackupRetention(MemberFiles.list(destination, OWNER, false), LINEAGE);
     }
   }
 
@@ -108,7 +108,7 @@ final class RetentionTest {
     backupsAt(1, 2, 3, 4);
     assertThat(expired(Keep.newest(2))).containsExactly("1", "2");
     assertThat(retention().expired(Keep.newest(3), hour(5)))
-        .flatMap(Retention.Deletion::labels)
+        .flatMap(BackupRetention.Deletion::labels)
         .map(names::get)
         .containsExactly("label 1");
   }

@@ -38,7 +38,7 @@ import sampo.util.text.TextDecoder;
 /// Checks whether this machine could start the new member, once etcd has stopped.
 ///
 /// @param user the account of its service
-record NewMember(Settings settings, String user, Findings findings) {
+record NewMemberCheck(Settings settings, String user, MoveFindings findings) {
 
   /// The account of the shipped unit, which hides [#HIDDEN].
   static final String SERVICE_USER = "sampo";
@@ -240,7 +240,7 @@ record NewMember(Settings settings, String user, Findings findings) {
             "another process than etcd listens at " + url,
             "Stop it, or choose another port.");
       }
-      if (HostAddresses.of(url.host()).stream().noneMatch(NewMember::isLocal)) {
+      if (HostAddresses.of(url.host()).stream().noneMatch(NewMemberCheck::isLocal)) {
         findings.problem(
             Subject.ports, url + " is no address of this machine", "Listen at one that is.");
       }
@@ -285,7 +285,7 @@ record NewMember(Settings settings, String user, Findings findings) {
     return sockets.contains(url)
         || (!url.isUnixSocket()
             && HostAddresses.of(url.host()).stream()
-                .filter(NewMember::isLocal)
+                .filter(NewMemberCheck::isLocal)
                 .map(address -> new Listener(address, url.port(), ""))
                 .anyMatch(one ->
                     sockets.stream()

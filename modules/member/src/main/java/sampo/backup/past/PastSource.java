@@ -11,7 +11,7 @@ import sampo.history.Moment;
 import sampo.history.PastKeys;
 
 /// A place that may have a past state. Its files are verified before a state is returned.
-public sealed interface Source permits StoreSource, ArchiveSource, FileSource {
+public sealed interface PastSource permits StoreSource, ArchiveSource, FileSource {
 
   /// The state that is searched for.
   ///

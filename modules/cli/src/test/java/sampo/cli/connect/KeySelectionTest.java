@@ -7,7 +7,7 @@ import java.util.HexFormat;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-final class KeysTest {
+final class KeySelectionTest {
 
   /// The end of a prefix is the prefix plus one
   /// (https://etcd.io/docs/latest/learning/api/#key-ranges).
@@ -24,7 +24,7 @@ final class KeysTest {
   })
   void theEndOfAPrefixIsTheNextPrefix(String prefix, String end) {
     HexFormat hex = HexFormat.of();
-    assertThat(Keys.afterPrefix(ByteString.copyFrom(hex.parseHex(prefix))).toByteArray())
+    assertThat(KeySelection.afterPrefix(ByteString.copyFrom(hex.parseHex(prefix))).toByteArray())
         .isEqualTo(hex.parseHex(end));
   }
 }

@@ -7,7 +7,7 @@ import java.util.stream.Collectors;
 import sampo.util.text.Characters;
 
 /// The problems of a move, and what could not be learned. Both stop it until they are accepted.
-final class Findings {
+final class MoveFindings {
 
   private record Finding(Subject subject, boolean isKnown, String text, String remedy) {
 

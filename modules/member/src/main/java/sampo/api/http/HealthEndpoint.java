@@ -9,12 +9,12 @@ import sampo.util.threads.Failures;
 
 /// `/health`: checks for alarms, for a leader and with a linearizable read. `serializable=true`
 /// checks only this member: its alarms and a serializable read. `exclude=NOSPACE` ignores an alarm.
-final class Health implements Endpoint {
+final class HealthEndpoint implements Endpoint {
 
   private final MemberHealth health;
   private final HealthMetrics metrics;
 
-  Health(MemberHealth health, HealthMetrics metrics) {
+  HealthEndpoint(MemberHealth health, HealthMetrics metrics) {
     this.health = health;
     this.metrics = metrics;
   }

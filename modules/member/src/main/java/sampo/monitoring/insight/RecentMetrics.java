@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 /// KB.
 ///
 /// Thread-safe. [#tick] must be called regularly by one thread.
-public final class History {
+public final class RecentMetrics {
 
   static final int POINTS = (int) (TimeUnit.HOURS.toSeconds(1) / Insight.STEP.toSeconds());
 
@@ -67,7 +67,7 @@ public final class History {
   /// @param endOfStep called after each measurement
   /// @param nanoTime the clock, as [System#nanoTime]
   /// @param millis the clock, as [System#currentTimeMillis]
-  public History(
+  public RecentMetrics(
       Map<String, DoubleSupplier> measured,
       Runnable endOfStep,
       LongSupplier nanoTime,
