@@ -22,7 +22,7 @@
                             clean, because the compiler skips classes that -Dfast has compiled
     mvn -Dfast test         the inner loop: no Error Prone, no format check
     mvn -Dfast -Dtest=X test  one test class, whatever its tags are
-    mvn -Dformat validate   format the sources
+    mvn -Dformat validate   format the sources; Maven itself must run on a JDK 25 for that
     mvn package -DskipTests target/sampo.jar, the program with all of its libraries
     mvn install -DskipTests also the modules, with sources and Javadoc, in the local repository
     mvn deploy -DskipTests -DaltDeploymentRepository=ID::URL    the same in another repository
@@ -79,9 +79,9 @@
     -->
     <test.jvm>-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000</test.jvm>
 
-    <!-- The profiles checked and format run the formatter. -->
+    <!-- The profiles format-check and format run the formatter. -->
     <format.phase>none</format.phase>
-    <format.mode>check</format.mode>
+    <format.goal>check</format.goal>
 
     <scala.binary>2.13</scala.binary>
     <pekko.version>1.7.0</pekko.version>
@@ -329,42 +329,29 @@
           </execution>
         </executions>
       </plugin>
-      <!-- The formatter, for all modules. It parses with the compiler of the JDK that it runs on. -->
+      <!-- The formatter, for all modules. It parses with the JDK that runs Maven, and so needs a JDK 25 there. -->
       <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
+        <groupId>com.diffplug.spotless</groupId>
+        <artifactId>spotless-maven-plugin</artifactId>
+        <version>3.11.0</version>
         <inherited>false</inherited>
-        <dependencies>
-          <dependency>
-            <groupId>com.google.googlejavaformat</groupId>
-            <artifactId>google-java-format</artifactId>
-            <version>${googlejavaformat.version}</version>
-          </dependency>
-        </dependencies>
         <configuration>
-          <includePluginDependencies>true</includePluginDependencies>
-          <arguments>
-            <argument>--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</argument>
-            <argument>--add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</argument>
-            <argument>--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</argument>
-            <argument>--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</argument>
-            <argument>--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</argument>
-            <argument>--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</argument>
-            <argument>--sun-misc-unsafe-memory-access=allow</argument>
-            <argument>-XX:TieredStopAtLevel=1</argument>
-            <argument>-XX:+UseSerialGC</argument>
-            <argument>-classpath</argument>
-            <classpath/>
-            <argument>ops/build/Format.java</argument>
-            <argument>${format.mode}</argument>
-          </arguments>
+          <lineEndings>UNIX</lineEndings>
+          <java>
+            <includes>src/**/*.java,modules/*/src/**/*.java,ops/**/*.java</includes>
+            <googleJavaFormat>
+              <version>${googlejavaformat.version}</version>
+              <reflowLongStrings>true</reflowLongStrings>
+              <reorderImports>true</reorderImports>
+            </googleJavaFormat>
+          </java>
         </configuration>
         <executions>
           <execution>
             <id>format</id>
             <phase>${format.phase}</phase>
             <goals>
-              <goal>exec</goal>
+              <goal>${format.goal}</goal>
             </goals>
           </execution>
         </executions>
@@ -448,9 +435,6 @@
           <name>!fast</name>
         </property>
       </activation>
-      <properties>
-        <format.phase>prepare-package</format.phase>
-      </properties>
       <build>
         <pluginManagement>
           <plugins>
@@ -510,6 +494,19 @@
         </pluginManagement>
       </build>
     </profile>
+    <!-- Maven on an older JDK cannot parse the sources. ops/test runs it on a JDK 25. -->
+    <profile>
+      <id>format-check</id>
+      <activation>
+        <jdk>[25,)</jdk>
+        <property>
+          <name>!fast</name>
+        </property>
+      </activation>
+      <properties>
+        <format.phase>prepare-package</format.phase>
+      </properties>
+    </profile>
     <profile>
       <id>format</id>
       <activation>
@@ -519,7 +516,7 @@
       </activation>
       <properties>
         <format.phase>validate</format.phase>
-        <format.mode>replace</format.mode>
+        <format.goal>apply</format.goal>
       </properties>
     </profile>
     <!-- Tests that open LevelDB without a member leave it to LevelDB JNI to find its library. -->

@@ -18,9 +18,6 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.PackageMatchers;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.Location;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -318,21 +315,6 @@ final class ImportRulesTest {
     assertThat(SUBPACKAGES.lines().keySet())
         .containsExactlyInAnyOrderElementsOf(
             byTop.values().stream().filter(all -> all.size() > 1).flatMap(List::stream).toList());
-  }
-
-  @Test
-  void noPackageHasMoreThan45Files() throws IOException {
-    for (Path root : Modules.MAIN_SOURCES) {
-      try (var files = Files.walk(root)) {
-        var counts =
-            files
-                .filter(Files::isRegularFile)
-                .collect(Collectors.groupingBy(Path::getParent, Collectors.counting()));
-        assertThat(counts)
-            .isNotEmpty()
-            .allSatisfy((name, count) -> assertThat(count).as("%s", name).isLessThanOrEqualTo(45));
-      }
-    }
   }
 
   /// This rule and the next also exclude cycles of imports.

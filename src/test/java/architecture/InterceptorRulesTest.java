@@ -40,7 +40,8 @@ final class InterceptorRulesTest {
 
   private static List<JavaClass> transports() {
     ArchConfiguration.get().setResolveMissingDependenciesFromClassPath(false);
-    return List.copyOf(new ClassFileImporter().importPath("modules/member/target/classes/sampo/api"));
+    return List.copyOf(
+        new ClassFileImporter().importPath("modules/member/target/classes/sampo/api"));
   }
 
   /// The one exception reads a key for `/health`, and shows nothing of it.

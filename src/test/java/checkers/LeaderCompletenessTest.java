@@ -7,9 +7,9 @@ import actors.RoleName;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import sampo.fixture.Defaults;
 import sampo.raft.Entry;
 import sampo.raft.MemberId;
-import sampo.raft.Membership;
 
 final class LeaderCompletenessTest {
 
@@ -17,7 +17,7 @@ final class LeaderCompletenessTest {
   private static final MemberId TWO = new MemberId(2);
 
   private final Logs logs =
-      new Logs(Membership.of(List.of(new MemberId(1), new MemberId(2), new MemberId(3))));
+      new Logs(Defaults.membership(List.of(new MemberId(1), new MemberId(2), new MemberId(3))));
   private final LeaderCompleteness checker = new LeaderCompleteness();
 
   @BeforeEach

@@ -37,9 +37,9 @@ import sampo.etcd.etcdserverpb.MaintenanceGrpc;
 import sampo.etcd.etcdserverpb.MemberListRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.mvccpb.KeyValue;
+import sampo.fixture.Defaults;
 import sampo.service.space.Expiries;
 import sampo.state.mvcc.Store;
-import sampo.state.mvcc.StoreLimits;
 
 /// Everything that a member holds, as lines of text, read through etcd's API: the keys at each
 /// revision, and the leases, users, roles, members and alarms.
@@ -73,7 +73,7 @@ final class Contents {
   /// The expiry of the revisions in the data directory of a stopped member: see [Expiries].
   static List<String> expiries(Path data) {
     try (var backend = new StoreFiles(data.resolve("member/store")).open(ApplicationConf.load())) {
-      var view = Store.open(backend, StoreLimits.defaults()).view();
+      var view = Store.open(backend, Defaults.storeLimits()).view();
       return Expiries.of(new StoredAges(data.resolve("member")), view);
     }
   }

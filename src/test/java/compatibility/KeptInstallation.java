@@ -28,8 +28,8 @@ import sampo.config.flags.Configuration;
 import sampo.config.flags.Flags;
 import sampo.datadir.StoreFiles;
 import sampo.datadir.StoredMembers;
+import sampo.fixture.Defaults;
 import sampo.state.mvcc.Store;
-import sampo.state.mvcc.StoreLimits;
 import sampo.tls.CertifiedKey;
 import sampo.tools.init.ClusterDirectory;
 import sampo.tools.init.InitRequest;
@@ -118,6 +118,8 @@ record KeptInstallation(Path directory) {
         renews,
         validity,
         null,
+        null,
+        null,
         null);
   }
 
@@ -167,7 +169,7 @@ record KeptInstallation(Path directory) {
   /// The marks of terms in the store of the stopped member.
   List<String> termMarks() {
     try (var backend = new StoreFiles(store()).open(ApplicationConf.load())) {
-      return Store.open(backend, StoreLimits.defaults()).termMarks().all().stream()
+      return Store.open(backend, Defaults.storeLimits()).termMarks().all().stream()
           .map(mark ->
               "term %d begins at %d, after term %d, with the id %x"
                   .formatted(mark.term(), mark.index(), mark.previousTerm(), mark.id()))

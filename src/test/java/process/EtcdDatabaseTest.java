@@ -46,13 +46,13 @@ import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.RequestOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
+import sampo.fixture.Defaults;
 import sampo.state.apply.AuthMachine;
 import sampo.state.auth.AuthStore;
 import sampo.state.lease.LeaseListener;
 import sampo.state.lease.LeaseTable;
 import sampo.state.mvcc.RandomStore;
 import sampo.state.mvcc.Store;
-import sampo.state.mvcc.StoreLimits;
 import sampo.storage.MemoryBackend;
 
 /// The databases and snapshots of a real etcd, after random requests, have the same rows for Sampo
@@ -115,7 +115,7 @@ final class EtcdDatabaseTest {
     try (var backup = BackupFile.open(snapshot, Digest.REQUIRED)) {
       backup.restore(rows, 0);
     }
-    var store = Store.open(rows, StoreLimits.defaults());
+    var store = Store.open(rows, Defaults.storeLimits());
     var view = store.view();
     for (long revision = Math.max(1, view.compactRevision());
         revision <= view.revision();
@@ -160,7 +160,7 @@ final class EtcdDatabaseTest {
         random.compact(random.store().view().revision() - seed % 3);
         random.removeCompacted();
       }
-      try (var backup = new EtcdBackup(random.store());
+      try (var backup = new EtcdBackup(random.store(), 0);
           OutputStream out = Files.newOutputStream(file)) {
         for (byte[] piece = backup.next(); piece != null; piece = backup.next()) {
           out.write(piece);

@@ -57,7 +57,7 @@ final class LifeChecker {
   private Position newest = new Position(LifeWrite.NONE, 0);
 
   /// The [Life#nextNumber] of the last bootstrap by a quorum with the state `new`; 0 for none.
-  private long quorumToldNewAt;
+  private long quorumWipedAt;
 
   private int episode;
   private boolean countsBackups;
@@ -192,8 +192,8 @@ final class LifeChecker {
             || (hasAskedInVain && !isWarned(host, flags, silent)))) {
       toldNew.add(host);
       if (2 * toldNew.size() > flags.cluster().members().size()) {
-        excuses.grant(Excuse.TOLD_NEW, beginning);
-        quorumToldNewAt = beginning.number();
+        excuses.grant(Excuse.QUORUM_WIPED_WITH_STATE_NEW, beginning);
+        quorumWipedAt = beginning.number();
       }
     }
     if (flags.state() != ClusterState.EXISTING) {
@@ -215,7 +215,7 @@ final class LifeChecker {
     if (original != null && !original.checker.isTwin(cluster)) {
       requireOwnBackups(host);
     } else if (original != null) {
-      excuses.use(Excuse.TWIN);
+      excuses.use(Excuse.SECOND_CLUSTER_WITH_SAME_FLAGS);
     }
     if ((isDeclared && (flags.restore().acceptsLoss() || isFirstUse(flags.restore(), beginning)))
         || (host.directory != null && flags.survivor() != null && flags.survivor().acceptsLoss())) {
@@ -252,7 +252,7 @@ final class LifeChecker {
     }
     if (cluster.those(each -> each.restore.equals(declaration)).stream()
         .noneMatch(each -> each.location != null && each.location.hasUsed(declaration))) {
-      excuses.grant(Excuse.LOST_NOTE, beginning);
+      excuses.grant(Excuse.DECLARED_RESTORE_REPEATED, beginning);
     }
     return false;
   }
@@ -327,10 +327,11 @@ final class LifeChecker {
         .anyMatch(each -> olderCopies.containsKey(each) && each.clusterId == leader.clusterId)) {
       grantOlderCopy(fromDirectory(leader, 0));
     }
-    if (quorumToldNewAt > 0
+    if (quorumWipedAt > 0
         && !toldNew.contains(host)
         && toldNew.stream().anyMatch(each -> isEmptyPeer(each, leader))) {
-      excuses.grant(Excuse.TOLD_NEW, new Beginning(leader.last, true, 0, quorumToldNewAt));
+      excuses.grant(
+          Excuse.QUORUM_WIPED_WITH_STATE_NEW, new Beginning(leader.last, true, 0, quorumWipedAt));
     }
   }
 
@@ -398,7 +399,7 @@ final class LifeChecker {
         .forEach(Collection::clear);
     countsBackups = false;
 
-    quorumToldNewAt = 0;
+    quorumWipedAt = 0;
     episode++;
   }
 }

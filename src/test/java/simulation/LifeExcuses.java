@@ -31,7 +31,8 @@ final class LifeExcuses {
     FLAG_REMOVED,
     /// A declaration stays in the settings of members, none of which has the note of its restore.
     DECLARED_RESTORE_REPEATED,
-    /// Only for the twin's own restore: it has the addresses, token and location of the original.
+    /// Only for the restore of a second cluster that has the addresses, token and location of the
+    /// original.
     SECOND_CLUSTER_WITH_SAME_FLAGS,
     /// Only revisions: the cluster has begun empty, and counts from 1 again.
     BEGUN_EMPTY,
@@ -51,8 +52,19 @@ final class LifeExcuses {
 
     private boolean losesWrites() {
       return switch (this) {
-        case GIVEN_UP, QUORUM_WIPED_WITH_STATE_NEW, UNKNOWN_MEMBER, OLDER_COPY, FLAG_REMOVED, DECLARED_RESTORE_REPEATED -> true;
-        case SECOND_CLUSTER_WITH_SAME_FLAGS, BEGUN_EMPTY, COPY_OF_OTHER_HISTORY, NO_TRACE, MANUAL_BUMP -> false;
+        case GIVEN_UP,
+            QUORUM_WIPED_WITH_STATE_NEW,
+            UNKNOWN_MEMBER,
+            OLDER_COPY,
+            FLAG_REMOVED,
+            DECLARED_RESTORE_REPEATED ->
+            true;
+        case SECOND_CLUSTER_WITH_SAME_FLAGS,
+            BEGUN_EMPTY,
+            COPY_OF_OTHER_HISTORY,
+            NO_TRACE,
+            MANUAL_BUMP ->
+            false;
       };
     }
   }
@@ -139,7 +151,11 @@ final class LifeExcuses {
             beginning.state.sharesHistory(now.write)
                 != beginning.state.sharesHistory(earlier.write);
         case NO_TRACE, MANUAL_BUMP -> beginning.reuses(now, earlier);
-        case QUORUM_WIPED_WITH_STATE_NEW, UNKNOWN_MEMBER, OLDER_COPY, FLAG_REMOVED, DECLARED_RESTORE_REPEATED ->
+        case QUORUM_WIPED_WITH_STATE_NEW,
+            UNKNOWN_MEMBER,
+            OLDER_COPY,
+            FLAG_REMOVED,
+            DECLARED_RESTORE_REPEATED ->
             beginning.reuses(now, earlier)
                 || (!follows && beginning.parts(now.write, earlier.write));
       };

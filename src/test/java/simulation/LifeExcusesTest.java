@@ -45,7 +45,9 @@ final class LifeExcusesTest {
 
   @Test
   void anEmptyClusterDoesNotExcuseASplitOfTheOldOne() {
-    excuses.grant(Excuse.TOLD_NEW, new Beginning(LifeWrite.NONE, false, 0, life.nextNumber()));
+    excuses.grant(
+        Excuse.QUORUM_WIPED_WITH_STATE_NEW,
+        new Beginning(LifeWrite.NONE, false, 0, life.nextNumber()));
     assertThat(excuses.coverLoss(after(LifeWrite.NONE), old)).isTrue();
     assertThat(excuses.coverLoss(restored, old)).isFalse();
   }

@@ -37,6 +37,7 @@ import sampo.api.ask.AskProtocol;
 import sampo.config.ApplicationConf;
 import sampo.config.Identity;
 import sampo.etcd.etcdserverpb.MemberRemoveRequest;
+import sampo.fixture.Defaults;
 import sampo.history.ClockReading;
 import sampo.memory.ClientMemory;
 import sampo.monitoring.insight.DataIdentity;
@@ -83,7 +84,6 @@ import sampo.state.mvcc.EventHistory;
 import sampo.state.mvcc.RestoredRows;
 import sampo.state.mvcc.RevisionBump;
 import sampo.state.mvcc.Store;
-import sampo.state.mvcc.StoreLimits;
 import sampo.state.watch.Hub;
 import sampo.state.watch.WatchLimits;
 
@@ -164,7 +164,7 @@ final class LifeMember implements SimulatedActor.Pace, RaftContext.Listener, App
     this.ownQueue = ownQueue;
     directory = host.directory;
     id = directory.member;
-    store = Store.open(directory.rows, StoreLimits.defaults(), leases);
+    store = Store.open(directory.rows, Defaults.storeLimits(), leases);
     directory.revision = store.view().revision();
     table = MemberTable.of(store.rows(MemberTable.TABLE));
     var fence =

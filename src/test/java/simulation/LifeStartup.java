@@ -19,10 +19,10 @@ import sampo.config.Settings.ClusterState;
 import sampo.startup.BackupDirContents;
 import sampo.startup.Decision;
 import sampo.startup.Disk;
-import sampo.startup.StartupEnvironment;
 import sampo.startup.MemberRecord;
 import sampo.startup.Standing;
 import sampo.startup.Startup;
+import sampo.startup.StartupEnvironment;
 import sampo.startup.StartupFlags;
 
 /// Runs the shipped [Startup] in a [Life]. It stands in for `MemberStartup`, `PeerSurvey` and

@@ -77,9 +77,9 @@ final class LifeTest {
       case GIVEN_UP -> 75;
       case OLDER_COPY -> 32;
       case MANUAL_BUMP -> 25;
-      case TOLD_NEW, UNKNOWN_MEMBER, TWIN -> 10;
+      case QUORUM_WIPED_WITH_STATE_NEW, UNKNOWN_MEMBER, SECOND_CLUSTER_WITH_SAME_FLAGS -> 10;
       case NO_TRACE, COPY_OF_OTHER_HISTORY -> 4;
-      case FLAG_REMOVED, LOST_NOTE -> 2;
+      case FLAG_REMOVED, DECLARED_RESTORE_REPEATED -> 2;
     };
   }
 

@@ -1,6 +1,7 @@
 package simulation;
 
 import com.google.protobuf.Message;
+import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import sampo.etcd.EtcdError;
@@ -38,7 +39,7 @@ final class RepeatingClient extends KeyClient {
       return super.transmit(request, answered);
     }
     sequence++;
-    new Write(request, new WriteId(writer, sequence, sequence), answered).sendAgain();
+    new Write(request, new WriteId(writer, sequence, sequence, List.of()), answered).sendAgain();
     return true;
   }
 

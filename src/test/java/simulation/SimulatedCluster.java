@@ -33,6 +33,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import sampo.fixture.Defaults;
 import sampo.raft.Entry;
 import sampo.raft.MemberId;
 import sampo.raft.Membership;
@@ -83,7 +84,7 @@ final class SimulatedCluster {
               stateMachineSafety,
               new CommittedOnQuorum()));
   private LessorState.@Nullable Limits leases;
-  private StoreLimits storeLimits = StoreLimits.defaults();
+  private StoreLimits storeLimits = Defaults.storeLimits();
 
   SimulatedCluster(BehaviorPool behaviors, Weather weather, Chance chance, Trace trace) {
     this.behaviors = behaviors;
@@ -93,7 +94,7 @@ final class SimulatedCluster {
     this.trace = trace;
     this.network = new SimulatedNetwork(eventQueue, weather, chance.network(), tally);
     var ids = LongStream.rangeClosed(1, weather.members()).mapToObj(MemberId::new).toList();
-    this.membership = Membership.of(ids);
+    this.membership = Defaults.membership(ids);
     this.logs = new Logs(membership);
     checkers.add(new DiskFirst(logs));
     this.peers =

@@ -9,7 +9,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import sampo.etcd.etcdserverpb.DeleteRangeRequest;
 import sampo.etcd.etcdserverpb.LeaseKeepAliveRequest;
-import sampo.state.lease.LeaseTimes;
+import sampo.fixture.Defaults;
 
 /// A run whose links become long and thin after the faults have ended. If a quorum can talk, every
 /// request finishes at its first attempt, and the leader stays.
@@ -38,7 +38,7 @@ final class SitesSimulation extends Simulation {
     election = settings.electionTimeout().toNanos();
     cluster.keepLeases(
         new LessorState.Limits(
-            LeaseTimes.defaults(settings.electionTimeout()),
+            Defaults.leaseTimes(settings.electionTimeout()),
             settings.electionTimeout().multipliedBy(7),
             settings.readRetryInterval(),
             1000),

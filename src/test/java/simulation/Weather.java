@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import sampo.fixture.EtcdLimits;
 import sampo.raft.journal.JournalSettings;
 import sampo.service.request.RequestLimits;
 
@@ -286,7 +287,7 @@ record Weather(
 
   /// The limits of the members for requests of clients.
   RequestLimits limits() {
-    var usual = RequestLimits.defaults();
+    var usual = EtcdLimits.OF_REQUESTS;
     return new RequestLimits(
         usual.maxRequestBytes(),
         usual.maxTxnOps(),

@@ -13,10 +13,10 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import sampo.raft.MemberId;
-import sampo.raft.impairment.Withdrawal;
 
-/// [Withdrawal] beside the real Raft roles, with its reports on the simulated network. Whatever
-/// elections a fault causes, only the member that is cut off withdraws, and it does so in time.
+/// [sampo.raft.impairment.Withdrawal] beside the real Raft roles, with its reports on the simulated
+/// network. Whatever elections a fault causes, only the member that is cut off withdraws, and it
+/// does so in time.
 final class WithdrawalSimulationTest {
 
   private static final int SEEDS = Integer.getInteger("withdrawal.seeds", 4);

@@ -1,7 +1,5 @@
 package actors.snapshot;
 
-import actors.snapshot.SnapshotTransfer.Probe;
-import actors.snapshot.SnapshotTransfer.Progress;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -17,12 +15,13 @@ import sampo.raft.MemberId;
 /// The transfer of a store as files: LevelDB's, and a checkpoint of the index. Neither side decodes
 /// a row, and the receiver neither compacts them again nor builds an index.
 ///
-/// 1. The receiver sends all members a [Probe]. Members that can send files respond with their
-///    `Status`. The others respond `NoSnapshot`, and get no other message of this protocol. If the
-///    leader is one of them, it sends rows.
+/// 1. The receiver sends all members a [SnapshotTransfer.Probe]. Members that can send files
+///    respond with their `Status`. The others respond `NoSnapshot`, and get no other message of
+///    this protocol. If the leader is one of them, it sends rows.
 /// 2. The receiver chooses a sender: the one of which it has files already, or else a follower, or
-///    else the leader. It reports its [Progress] to all members, ten times a second. They keep
-///    their logs from the leader's applied index on, so the transfer survives a change of leader.
+///    else the leader. It reports its [SnapshotTransfer.Progress] to all members, ten times a
+///    second. They keep their logs from the leader's applied index on, so the transfer survives a
+///    change of leader.
 /// 3. The sender waits until it has applied that index, and makes an [Image]. Its `Status` then has
 ///    the id of the image.
 /// 4. The receiver requests the chunks of the [FileListing], and then of each file that it lacks,

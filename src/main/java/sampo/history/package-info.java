@@ -5,8 +5,8 @@
 ///    the others.
 /// 2. The applier merges these times into [sampo.history.TimeMark]s, about one for each second with
 ///    writes ([sampo.history.OpenMark]), and the store keeps the newest ones.
-/// 3. A [sampo.history.RevisionFinder] finds the revision of a [sampo.history.Moment] that a user has
-///    named.
+/// 3. A [sampo.history.RevisionFinder] finds the revision of a [sampo.history.Moment] that a user
+///    has named.
 @NullMarked
 package sampo.history;
 

@@ -53,11 +53,6 @@ public record Membership(
     }
   }
 
-  /// A cluster of voters whose URLs do not matter.
-  public static Membership of(Collection<MemberId> voters) {
-    return new Membership(List.copyOf(voters), List.of(), Set.of(), Map.of());
-  }
-
   /// The members that an entry of the kind [Entry.Kind#MEMBERSHIP] names.
   ///
   /// @throws IllegalArgumentException if the entry is not of this kind

@@ -91,7 +91,7 @@ public final class LevelDbCheck {
     ByteBuffer block = table.slice(start, size + 1).order(ByteOrder.LITTLE_ENDIAN);
     crc.reset();
     crc.update(block);
-    if (LogFile.masked(crc) != table.getInt(start + size + 1) || block.get(size) != UNCOMPRESSED) {
+    if (LogBlock.masked(crc) != table.getInt(start + size + 1) || block.get(size) != UNCOMPRESSED) {
       return false;
     }
     int end = size - Integer.BYTES * (1 + block.getInt(size - Integer.BYTES));

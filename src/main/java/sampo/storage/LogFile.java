@@ -6,24 +6,12 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.util.function.Consumer;
-import java.util.zip.CRC32C;
 
-/// A file in LevelDB's log format (`doc/log_format.md` of LevelDB): a `*.log` or a `MANIFEST-*`.
+/// The records of a file in LevelDB's log format ([LogBlock]): a `*.log` or a `MANIFEST-*`.
 ///
 /// LevelDB's own readers skip what they cannot read. This one stops there, because a copy with a
 /// gap must never pass for a whole one. A file that is being written ends with zeros.
 final class LogFile {
-
-  private static final int BLOCK_BYTES = 32 << 10;
-
-  /// A fragment of a record begins with its checksum (4 bytes), its length (2) and its type (1).
-  private static final int HEADER_BYTES = 7;
-
-  private static final int LENGTH = 4;
-  private static final int TYPE = 6;
-  private static final byte FULL = 1;
-  private static final byte FIRST = 2;
-  private static final byte LAST = 4;
 
   /// The writes of a log up to its first gap. LevelDB numbers all rows that it changes, and a
   /// record begins with the number of its first row (8 bytes) and the count of its rows (4).
@@ -40,16 +28,11 @@ final class LogFile {
   }
 
   private final FileChannel file;
-  private final ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+  private final LogBlock block = new LogBlock();
 
   /// @param file stays open
   LogFile(FileChannel file) {
     this.file = file;
-  }
-
-  /// A checksum as LevelDB stores it.
-  static int masked(CRC32C crc) {
-    return Integer.rotateRight((int) crc.getValue(), 15) + 0xa282ead8;
   }
 
   /// Reads the records from a position on, up to the first one that is incomplete or corrupt.
@@ -59,17 +42,17 @@ final class LogFile {
   long read(long from, Consumer<byte[]> records) throws IOException {
     var record = new ByteArrayOutputStream();
     long end = from;
-    for (long start = from - from % BLOCK_BYTES; load(start); start += BLOCK_BYTES) {
+    for (long start = from - from % LogBlock.BYTES; load(start); start += LogBlock.BYTES) {
       int at = (int) Math.max(0, from - start);
-      for (; at <= BLOCK_BYTES - HEADER_BYTES; at = after(at)) {
-        if (!isFragment(at)) {
+      for (; at <= LogBlock.BYTES - LogBlock.HEADER_BYTES; at = block.after(at)) {
+        if (!block.isFragment(at)) {
           return end;
         }
-        record.write(block.array(), at + HEADER_BYTES, after(at) - at - HEADER_BYTES);
-        if (block.get(at + TYPE) == FULL || block.get(at + TYPE) == LAST) {
+        block.copyPayload(at, record);
+        if (block.endsRecord(at)) {
           records.accept(record.toByteArray());
           record.reset();
-          end = start + after(at);
+          end = start + block.after(at);
         }
       }
     }
@@ -98,9 +81,9 @@ final class LogFile {
   /// It reads only the end of the file.
   long lastSequence() throws IOException {
     long length = length();
-    for (long start = length - length % BLOCK_BYTES; start >= 0; start -= BLOCK_BYTES) {
-      for (int at = 0; load(start) && isFragment(at); at = after(at)) {
-        if (block.get(at + TYPE) == FULL || block.get(at + TYPE) == FIRST) {
+    for (long start = length - length % LogBlock.BYTES; start >= 0; start -= LogBlock.BYTES) {
+      for (int at = 0; load(start) && block.isFragment(at); at = block.after(at)) {
+        if (block.beginsRecord(at)) {
           return writes(start + at).last();
         }
       }
@@ -112,16 +95,11 @@ final class LogFile {
   ///
   /// @param end a result of [#read]
   boolean endsAt(long end) throws IOException {
-    int at = (int) (end % BLOCK_BYTES);
-    boolean fits = at <= BLOCK_BYTES - HEADER_BYTES;
-    var _ = load(end - at + (fits ? 0 : BLOCK_BYTES));
+    int at = (int) (end % LogBlock.BYTES);
+    boolean fits = at <= LogBlock.BYTES - LogBlock.HEADER_BYTES;
+    var _ = load(end - at + (fits ? 0 : LogBlock.BYTES));
     int header = fits ? at : 0;
-    for (int i = header; i < Math.min(header + HEADER_BYTES, block.limit()); i++) {
-      if (block.get(i) != 0) {
-        return false;
-      }
-    }
-    return true;
+    return block.isZero(header, header + LogBlock.HEADER_BYTES);
   }
 
   /// Whether a record that is not whole is followed by the beginning of another one. Zeros in the
@@ -133,12 +111,11 @@ final class LogFile {
       return false;
     }
     // The first fragment of the corrupt record, which may be intact, begins here.
-    long rest = BLOCK_BYTES - end % BLOCK_BYTES;
-    long from = rest < HEADER_BYTES ? end + rest : end;
-    for (long start = from - from % BLOCK_BYTES; load(start); start += BLOCK_BYTES) {
-      for (int at = (int) Math.max(0, from + 1 - start); at + HEADER_BYTES <= block.limit(); at++) {
-        byte type = block.get(at + TYPE);
-        if ((type == FULL || type == FIRST) && isFragment(at)) {
+    long rest = LogBlock.BYTES - end % LogBlock.BYTES;
+    long from = rest < LogBlock.HEADER_BYTES ? end + rest : end;
+    for (long start = from - from % LogBlock.BYTES; load(start); start += LogBlock.BYTES) {
+      for (int at = (int) Math.max(0, from + 1 - start); block.hasHeader(at); at++) {
+        if (block.beginsRecord(at) && block.isFragment(at)) {
           return true;
         }
       }
@@ -149,15 +126,15 @@ final class LogFile {
   /// The length without the zeros after the last fragment. It reads only the end of the file.
   long length() throws IOException {
     long size = file.size();
-    for (long start = size - size % BLOCK_BYTES; start >= 0; start -= BLOCK_BYTES) {
-      int used = load(start) ? block.limit() : 0;
-      while (used > 0 && block.get(used - 1) == 0) {
+    for (long start = size - size % LogBlock.BYTES; start >= 0; start -= LogBlock.BYTES) {
+      int used = load(start) ? block.size() : 0;
+      while (used > 0 && block.isZero(used - 1, used)) {
         used--;
       }
       // The last fragment may itself end with zeros.
       int at = 0;
-      while (at < used && at + HEADER_BYTES <= block.limit()) {
-        at = after(at);
+      while (at < used && block.hasHeader(at)) {
+        at = block.after(at);
       }
       if (used > 0) {
         return start + Math.max(at, used);
@@ -166,23 +143,8 @@ final class LogFile {
     return 0;
   }
 
-  private int after(int fragment) {
-    return fragment + HEADER_BYTES + Short.toUnsignedInt(block.getShort(fragment + LENGTH));
-  }
-
-  private boolean isFragment(int at) {
-    if (at + HEADER_BYTES > block.limit() || after(at) > block.limit()) {
-      return false;
-    }
-    var crc = new CRC32C();
-    crc.update(block.array(), at + TYPE, after(at) - at - TYPE);
-    return masked(crc) == block.getInt(at);
-  }
-
   /// @return false at the end of the file
   private boolean load(long start) throws IOException {
-    block.clear();
-    while (block.hasRemaining() && file.read(block, start + block.position()) >= 0) {}
-    return block.flip().hasRemaining();
+    return block.load(file, start);
   }
 }

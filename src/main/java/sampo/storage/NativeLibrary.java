@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// The jar of LevelDB JNI has builds for x86 only. Those for ARM64 are in Sampo's own jar, under
 /// other names, so that they work beside whatever LevelDB JNI an application has (see
-/// modules/server/pom.xml).
+/// modules/core/pom.xml).
 public final class NativeLibrary {
 
   private static final Logger LOGGER = LoggerFactory.getLogger("sampo.node");

@@ -80,7 +80,7 @@ final class TableFile extends Table {
     Slice block = read(handle.getOffset(), length + BlockTrailer.ENCODED_LENGTH);
     var crc = new CRC32C();
     crc.update(block.getRawArray(), 0, length + 1);
-    if (LogFile.masked(crc) != block.getInt(length + 1)) {
+    if (LogBlock.masked(crc) != block.getInt(length + 1)) {
       throw new CorruptFile(name, "is corrupt: a block fails its checksum");
     }
     if (block.getByte(length) != CompressionType.NONE.persistentId()) {

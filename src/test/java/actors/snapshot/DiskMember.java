@@ -31,11 +31,11 @@ import sampo.datadir.StoreFiles;
 import sampo.etcd.etcdserverpb.CompactionRequest;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
+import sampo.fixture.Defaults;
 import sampo.raft.MemberId;
 import sampo.state.mvcc.IndexCheckpoint;
 import sampo.state.mvcc.LeaseCheck;
 import sampo.state.mvcc.Store;
-import sampo.state.mvcc.StoreLimits;
 import sampo.state.mvcc.Throttle;
 import sampo.state.mvcc.View;
 import sampo.storage.JavaLevelDb;
@@ -90,7 +90,7 @@ final class DiskMember implements AutoCloseable {
     this.store =
         Store.open(
             new StoreFiles(DataDirectory.store(directory)).open(file),
-            StoreLimits.defaults(),
+            Defaults.storeLimits(),
             LeaseCheck.NONE,
             new IndexCheckpoint(checkpoint(), 0));
     claimed.confirm();

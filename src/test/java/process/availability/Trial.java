@@ -21,11 +21,10 @@ import process.fixture.Processes;
 import process.fixture.Program;
 import sampo.cli.Main;
 import torture.Namespaces;
-import torture.Sandbox;
 
-/// One setup through one series, under calls. Runs in a [Sandbox], whose end is the end of all
-/// nodes. After each step there must be one cluster, in which each remembered entity runs, and each
-/// counter responds through each node. Each ledger must respond, and have its events.
+/// One setup through one series, under calls. Runs in a [torture.Sandbox], whose end is the end of
+/// all nodes. After each step there must be one cluster, in which each remembered entity runs, and
+/// each counter responds through each node. Each ledger must respond, and have its events.
 public final class Trial {
 
   /// @param ends the nodes that ended by themselves, as after they were downed

@@ -20,9 +20,9 @@ import process.fixture.MemberFlags;
 import sampo.backup.file.BackupFile;
 import sampo.backup.file.BackupFile.Digest;
 import sampo.etcd.etcdserverpb.PutRequest;
+import sampo.fixture.Defaults;
 import sampo.fixture.Nodes;
 import sampo.state.mvcc.Store;
-import sampo.state.mvcc.StoreLimits;
 import sampo.storage.MemoryBackend;
 
 /// A running member fills its `--backup-dir`, and its metrics say so.
@@ -45,7 +45,7 @@ final class BackupDirectoryTest {
     try (var backup = BackupFile.open(file, Digest.REQUIRED)) {
       backup.restore(rows, 0);
     }
-    return Store.open(rows, StoreLimits.defaults()).view().revision() == 2;
+    return Store.open(rows, Defaults.storeLimits()).view().revision() == 2;
   }
 
   private static String metrics(MemberFlags flags) throws IOException, InterruptedException {

@@ -20,8 +20,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import process.fixture.AgeKey;
 import sampo.backup.file.EtcdBackup;
 import sampo.monitoring.insight.BackupState.AutoRestore;
-import sampo.startup.StartupEnvironment;
 import sampo.startup.MemberRecord;
+import sampo.startup.StartupEnvironment;
 
 /// The evidence that a member without data finds in its backup location, and its check beforehand.
 final class BackupLocationTest {

@@ -122,7 +122,8 @@ final class UnusableLocationTest {
     var location = new BackupLocation(saved.settings(), saved, Duration.ofMillis(50));
     try {
       assertThat(location.read().status()).isEqualTo(BackupDirContents.Status.UNREADABLE);
-      assertThatThrownBy(() -> location.reserve(new StartupEnvironment.NewCluster(7, 1), Set.of("a:1"), false))
+      assertThatThrownBy(
+              () -> location.reserve(new StartupEnvironment.NewCluster(7, 1), Set.of("a:1"), false))
           .hasMessageContaining("no response");
     } finally {
       new RandomAccessFile(saved.directory.toFile(), "rw").close();

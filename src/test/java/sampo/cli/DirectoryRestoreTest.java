@@ -23,11 +23,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 import sampo.cli.SnapshotCommandTest.Ran;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
+import sampo.fixture.Defaults;
 import sampo.fixture.Nodes;
 import sampo.state.lease.Lease;
 import sampo.state.lease.LeaseTable;
 import sampo.state.mvcc.Store;
-import sampo.state.mvcc.StoreLimits;
 import sampo.storage.Backend;
 import sampo.storage.JavaLevelDb;
 import sampo.storage.NativeLevelDb;
@@ -60,7 +60,7 @@ final class DirectoryRestoreTest {
   /// comes with a lease.
   private void writeStore(boolean isNative) {
     Backend backend = isNative ? NativeLevelDb.open(store) : JavaLevelDb.open(store);
-    try (var written = Store.open(backend, StoreLimits.defaults())) {
+    try (var written = Store.open(backend, Defaults.storeLimits())) {
       for (int revision = 2; revision <= 6; revision++) {
         var batch = written.begin();
         var lease = new Lease(revision, 0, 60, 0);
@@ -92,7 +92,7 @@ final class DirectoryRestoreTest {
     assertThat(ran.out()).as(ran.err()).startsWith("restored revision %d,".formatted(revision));
     assertThat(ran.err()).contains("is whole up to revision " + revision);
     var backend = JavaLevelDb.open(into.resolve("member/store"));
-    try (var restored = Store.open(backend, StoreLimits.defaults())) {
+    try (var restored = Store.open(backend, Defaults.storeLimits())) {
       var all = RangeRequest.newBuilder().setKey(ALL).setRangeEnd(ALL).build();
       assertThat(restored.view().revision()).isEqualTo(revision);
       assertThat(restored.view().range(all).getKvsList().stream().map(each -> each.getKey()))
@@ -206,7 +206,7 @@ final class DirectoryRestoreTest {
   @ValueSource(booleans = {true, false})
   void aStoreInUseIsRestoredWithEveryEarlierWrite(boolean isNative) {
     Backend backend = isNative ? NativeLevelDb.open(store) : JavaLevelDb.open(store);
-    try (var written = Store.open(backend, StoreLimits.defaults())) {
+    try (var written = Store.open(backend, Defaults.storeLimits())) {
       for (int round = 0; round < 3; round++) {
         Path into = target.resolve("round" + round);
         writeAndFlush(written, backend);

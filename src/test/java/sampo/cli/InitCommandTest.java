@@ -138,6 +138,8 @@ final class InitCommandTest extends InitFixture {
             false,
             Duration.ofDays(1),
             null,
+            null,
+            null,
             null);
     ClusterDirectory.update(request, Instant.parse("2001-01-01T00:00:00Z"));
     assertRejected("--client shop", "valid only from 2000");

@@ -89,7 +89,7 @@ final class LargeOutputTest {
     long revision = node.kv().range(prefix("r").build()).join().getHeader().getRevision();
     List<Function<PrintStream, Output>> formats =
         List.of(
-            SimpleOutput::new,
+            out -> new SimpleOutput(out, false),
             JsonOutput::new,
             ProtobufOutput::new,
             out -> new FieldsOutput(out, OutputFormat.fields, false));

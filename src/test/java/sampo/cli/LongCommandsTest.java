@@ -46,7 +46,11 @@ final class LongCommandsTest {
   private RangeResponse below(String prefix) {
     var start = ByteString.copyFromUtf8(prefix);
     return node.kv()
-        .range(RangeRequest.newBuilder().setKey(start).setRangeEnd(KeySelection.afterPrefix(start)).build())
+        .range(
+            RangeRequest.newBuilder()
+                .setKey(start)
+                .setRangeEnd(KeySelection.afterPrefix(start))
+                .build())
         .join();
   }
 

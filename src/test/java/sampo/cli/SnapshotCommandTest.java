@@ -22,9 +22,9 @@ import sampo.backup.destination.Encryption;
 import sampo.backup.destination.Location;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
+import sampo.fixture.Defaults;
 import sampo.state.mvcc.ReleasedBackup;
 import sampo.state.mvcc.Store;
-import sampo.state.mvcc.StoreLimits;
 import sampo.storage.MemoryBackend;
 import sampo.storage.NativeLevelDb;
 
@@ -39,7 +39,7 @@ final class SnapshotCommandTest {
   @BeforeEach
   void save() throws IOException {
     file = folder.resolve("saved");
-    var store = Store.open(new MemoryBackend(), StoreLimits.defaults());
+    var store = Store.open(new MemoryBackend(), Defaults.storeLimits());
     var batch = store.begin();
     batch.put(PutRequest.newBuilder().setKey(KEY).build());
     batch.putRow("members", KEY, KEY);
@@ -132,7 +132,7 @@ final class SnapshotCommandTest {
     var ran = run("snapshot", "restore", file.toString(), "--data-dir=" + data);
     assertThat(ran.exit()).as(ran.err()).isZero();
     var backend = NativeLevelDb.open(data.resolve("member").resolve("store"));
-    try (var store = Store.open(backend, StoreLimits.defaults())) {
+    try (var store = Store.open(backend, Defaults.storeLimits())) {
       assertThat(store.view().revision()).isEqualTo(1_000_000_002);
       assertThat(store.isAsInstalled()).isTrue();
       assertThat(store.rows("members")).isEmpty();

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.TestInstance;
 import process.fixture.Bytes;
 import sampo.backup.file.EtcdBackup;
 import sampo.etcd.etcdserverpb.PutRequest;
+import sampo.fixture.Defaults;
 import sampo.state.mvcc.Store;
-import sampo.state.mvcc.StoreLimits;
 import sampo.storage.MemoryBackend;
 
 /// `undo`, `history` and `get --at` against members in this JVM.
@@ -202,14 +202,14 @@ final class UndoCommandTest extends UndoScenarios {
   void backupWithoutIdIsRecognizedByItsKeys() throws Exception {
     cluster.ok("put own 1", "put own 2");
     cluster.compact();
-    var store = Store.open(new MemoryBackend(), StoreLimits.defaults());
+    var store = Store.open(new MemoryBackend(), Defaults.storeLimits());
     var batch = store.begin();
     while (batch.revision() < cluster.revision()) {
       var _ = batch.put(PutRequest.newBuilder().setKey(Bytes.of("own")).build());
     }
     batch.commit(1, 1);
     var file = cluster.directory.resolve("unnamed.db");
-    try (var backup = new EtcdBackup(store);
+    try (var backup = new EtcdBackup(store, 0);
         var out = Files.newOutputStream(file)) {
       for (byte[] chunk = backup.next(); chunk != null; chunk = backup.next()) {
         out.write(chunk);

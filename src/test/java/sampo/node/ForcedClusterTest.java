@@ -27,10 +27,10 @@ import sampo.datadir.IdleDirectory;
 import sampo.datadir.RestoredDirectory;
 import sampo.datadir.StoredMembers;
 import sampo.etcd.etcdserverpb.PutRequest;
+import sampo.fixture.Defaults;
 import sampo.raft.Lineage;
 import sampo.service.request.Caller;
 import sampo.state.mvcc.Store;
-import sampo.state.mvcc.StoreLimits;
 import sampo.storage.NativeLevelDb;
 
 /// This class finds a forced member whose log can still rebuild the store without the bump.
@@ -67,7 +67,7 @@ final class ForcedClusterTest {
   }
 
   private Lineage lineage() {
-    try (var store = Store.open(NativeLevelDb.open(store()), StoreLimits.defaults())) {
+    try (var store = Store.open(NativeLevelDb.open(store()), Defaults.storeLimits())) {
       return store.lineage();
     }
   }
@@ -145,7 +145,7 @@ final class ForcedClusterTest {
       node.whenReady().toCompletableFuture().get();
     }
     assertThat(clusterId()).isEqualTo(forced).isNotEqualTo(old);
-    try (var store = Store.open(NativeLevelDb.open(store()), StoreLimits.defaults())) {
+    try (var store = Store.open(NativeLevelDb.open(store()), Defaults.storeLimits())) {
       assertThat(store.view().compactRevision()).isEqualTo(1017);
     }
   }

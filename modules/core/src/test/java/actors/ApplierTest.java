@@ -25,6 +25,7 @@ import sampo.etcd.EtcdException;
 import sampo.etcd.etcdserverpb.DeleteRangeRequest;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.PutResponse;
+import sampo.fixture.Defaults;
 import sampo.raft.Entry;
 import sampo.raft.EntryId;
 import sampo.raft.TermMark;
@@ -48,7 +49,6 @@ import sampo.state.lease.Lease;
 import sampo.state.lease.LeaseListener;
 import sampo.state.lease.LeaseTable;
 import sampo.state.mvcc.Store;
-import sampo.state.mvcc.StoreLimits;
 import sampo.storage.Backend;
 import sampo.storage.BackendException;
 import sampo.storage.MemoryBackend;
@@ -61,7 +61,7 @@ final class ApplierTest implements Applier.Listener {
   private final LeaseTable leases = new LeaseTable(LeaseListener.NONE);
   private final MemberTable members = new MemberTable();
   private final MemoryBackend rows = new MemoryBackend();
-  private final Store store = Store.open(disk(), StoreLimits.defaults(), leases);
+  private final Store store = Store.open(disk(), Defaults.storeLimits(), leases);
   private final PendingReplies replies =
       new PendingReplies(
           new RequestIds(1, 1), 100, Duration.ofHours(1), TimeoutCause.UNKNOWN, System::nanoTime);

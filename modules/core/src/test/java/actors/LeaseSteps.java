@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import sampo.etcd.EtcdError;
 import sampo.etcd.EtcdException;
+import sampo.fixture.Defaults;
 import sampo.raft.MemberId;
 import sampo.raft.proposal.wire.LeaseGrantId;
 import sampo.raft.proposal.wire.Proposal;
@@ -21,10 +22,8 @@ import sampo.state.lease.LeaseAnswer;
 import sampo.state.lease.LeaseListener;
 import sampo.state.lease.LeaseQuestion;
 import sampo.state.lease.LeaseTable;
-import sampo.state.lease.LeaseTimes;
 import sampo.state.mvcc.Batch;
 import sampo.state.mvcc.Store;
-import sampo.state.mvcc.StoreLimits;
 import sampo.storage.MemoryBackend;
 
 /// Runs a [LessorState] message by message, in virtual time. The test decides which member is the
@@ -44,7 +43,7 @@ abstract class LeaseSteps {
   long index;
   private long lastAskId;
   final LeaseTable table = new LeaseTable(LeaseListener.NONE);
-  final Store store = Store.open(new MemoryBackend(), StoreLimits.defaults(), table);
+  final Store store = Store.open(new MemoryBackend(), Defaults.storeLimits(), table);
   final Queue<Lessor.Message> mailbox = new ArrayDeque<>();
   final List<CompletableFuture<Boolean>> rounds = new ArrayList<>();
   final List<Raft.ProposeAsLeader> proposed = new ArrayList<>();
@@ -63,7 +62,7 @@ abstract class LeaseSteps {
             () -> nanos,
             () -> ++lastAskId),
         new LessorState.Limits(
-            LeaseTimes.defaults(Duration.ofSeconds(1)),
+            Defaults.leaseTimes(Duration.ofSeconds(1)),
             Duration.ofSeconds(7),
             Duration.ofMillis(500),
             4),

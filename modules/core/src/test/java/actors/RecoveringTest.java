@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import sampo.fixture.Defaults;
 import sampo.raft.Entry;
 import sampo.raft.EntryId;
 import sampo.raft.HardState;
@@ -178,7 +179,7 @@ final class RecoveringTest {
   void asksTheLatestMembersAfterTheLossOfItsJournal() {
     var grown = TestMember.recoveringAfterLoss(3);
     var change =
-        MemberChange.newBuilder().addAllMembers(Membership.of(List.of(SELF, B, D)).encode());
+        MemberChange.newBuilder().addAllMembers(Defaults.membership(List.of(SELF, B, D)).encode());
     var proposal = Proposal.newBuilder().setMemberChange(change).build();
     var members = Entry.membership(4, 1, proposal.toByteString());
     var base = new EntryId(5, 1);

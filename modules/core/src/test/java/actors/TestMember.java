@@ -15,6 +15,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.BehaviorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.jspecify.annotations.Nullable;
 import sampo.etcd.etcdserverpb.PutRequest;
+import sampo.fixture.Defaults;
 import sampo.raft.Entry;
 import sampo.raft.EntryId;
 import sampo.raft.HardState;
@@ -96,7 +97,7 @@ final class TestMember {
     var raftContext =
         new RaftContext(
             self,
-            Membership.of(ids),
+            Defaults.membership(ids),
             settings,
             (to, message) -> sent.add(new Sent(to, message)),
             journal.getRef(),
@@ -350,7 +351,7 @@ final class TestMember {
                 EntryId.ZERO,
                 EntryId.ZERO,
                 List.of(),
-                Membership.of(List.of(SELF)),
+                Defaults.membership(List.of(SELF)),
                 List.of(),
                 log);
         tell(new Raft.EntriesRead(journaled.from(fromIndex, maxBytes)));

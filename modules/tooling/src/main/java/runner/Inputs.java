@@ -8,6 +8,8 @@ import static runner.Stage.MANUAL;
 import static runner.Stage.PACKAGES;
 import static runner.Stage.SAMPLES;
 import static runner.Stage.SCRIPTS;
+import static runner.Stage.SEEDS;
+import static runner.Stage.SIMULATOR;
 import static runner.Stage.UNITS;
 import static runner.Stage.VET;
 
@@ -29,6 +31,9 @@ import java.util.stream.Collectors;
 /// 2. the stages of its rule,
 /// 3. the stages whose [Tags] may select it, if it is a test class, and
 /// 4. the stages that run a test which [names][References] it, also through other files.
+///
+/// The simulator starts no program. So its stages read the [commands][#COMMANDS] only if one of
+/// their tests names a package of these.
 final class Inputs {
 
   /// @param runners the stages that run such a file, and so read what it names
@@ -52,6 +57,13 @@ final class Inputs {
           new Rule("src/test/sh/machines", Set.of(MANUAL), LINT),
           new Rule("src/test/sh/samples", Set.of(SAMPLES), LINT));
 
+  /// The sources of the commands and tools, except for the checkers that the simulator shares.
+  private static final Pattern COMMANDS =
+      Pattern.compile("modules/(cli|packaging)/src/main/(?!java/sampo/tools/verify/).*");
+
+  private static final Pattern PACKAGE_OF_COMMANDS =
+      Pattern.compile("sampo[.](cli|tools[.](?!verify\\b))");
+
   private static final Pattern TAG = Pattern.compile("@(?:[\\w.]+[.])?Tag\\(\"(\\w+)\"\\)");
 
   /// The formatter indents the annotations of methods and nested classes.
@@ -74,7 +86,11 @@ final class Inputs {
       return List.copyOf(paths);
     }
     var named = references.from(paths.stream().filter(path -> mayRun(stage, path)).toList());
+    boolean readsCommands =
+        (stage != SIMULATOR && stage != SEEDS)
+            || named.stream().map(references::codeOf).anyMatch(PACKAGE_OF_COMMANDS.asPredicate());
     return paths.stream()
+        .filter(path -> readsCommands || !COMMANDS.matcher(path).matches())
         .filter(path ->
             named.contains(path)
                 || ruleOf(path).map(rule -> rule.checkers.contains(stage)).orElse(true))

@@ -24,7 +24,8 @@ final class Options {
         ops/test --all         also the second tier
         ops/test --release     also the packages, Kubernetes, the tag long, and larger sizes
         ops/test --stage A,B   only these stages; gate names all stages of the gate
-        ops/test -Dtest=NAME   only these test classes, whatever their tags are
+        ops/test -Dtest=NAME   only these test classes, whatever their tags are. If one module
+                               has them all, the modules after it are not built
 
         --continue      leaves out the stages that have passed, unless a file that they read has
                         changed since. In a release, every stage reads every file

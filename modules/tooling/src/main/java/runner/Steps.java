@@ -101,11 +101,24 @@ record Steps(Options options, Set<Stage> due) {
         name -> steps.add(prepare("ops/dev/test-locale", name, TARGET + "/locales")));
     // Maven's incremental build keeps deleted resources, and tests with the old values of
     // constants. Only a run of named tests, whose results are not kept, may rely on it.
-    boolean isOnlyNamed = options.stages.stream().allMatch(one -> one.tier == Stage.Tier.NONE);
-    String forget = (isOnlyNamed ? "" : " rm -f target/.built-pom;") + " forget_other_builds";
+    String forget = (isOnlyNamed() ? "" : " rm -f target/.built-pom;") + " forget_other_builds";
     steps.add(prepare("bash", "-ec", WITH_BUILD_LOCK + forget));
     steps.add(prepare("rm", "-rf", "target/process", "target/surefire-reports"));
     return steps;
+  }
+
+  private boolean isOnlyNamed() {
+    return options.stages.stream().allMatch(one -> one.tier == Stage.Tier.NONE);
+  }
+
+  /// The user's options for Maven, and those that select the module of the named tests.
+  private List<String> forMaven() {
+    var module =
+        options
+            .namedTests
+            .filter(_ -> isOnlyNamed())
+            .flatMap(word -> NamedModule.of(Path.of(""), word.substring("-Dtest=".length())));
+    return concat(module.map(NamedModule::options).orElse(List.of()), options.forMaven);
   }
 
   /// Maven builds in a directory of its own, so that tests need not wait for Error Prone.
@@ -170,7 +183,7 @@ record Steps(Options options, Set<Stage> due) {
     var hidden = String.join(",", Environment.hiddenFromJunit(System.getenv()));
     words.add("-Dsurefire.excludedEnvironmentVariables=" + hidden);
     words.addAll(properties(stage));
-    words.addAll(options.forMaven);
+    words.addAll(forMaven());
     return new Command(Role.JUNIT, "mvn test", words);
   }
 
@@ -204,7 +217,7 @@ record Steps(Options options, Set<Stage> due) {
   }
 
   private Command maven(Role role, String arguments) {
-    return new Command(role, "mvn " + arguments, concat(mavenWords(arguments), options.forMaven));
+    return new Command(role, "mvn " + arguments, concat(mavenWords(arguments), forMaven()));
   }
 
   /// Two runs of Maven may download the same library. Without resumption they share no file.

@@ -84,6 +84,8 @@ final class InputsTest {
         "docs/example.conf",
         "ops/packages/README.md",
         "src/main/java/actors/LeaderTest.java",
+        "modules/member/src/main/java/sampo/service/Kv.java",
+        "modules/cli/src/main/java/sampo/tools/verify/Linearizability.java",
         "src/test/java/b/Page.java",
         "src/test/resources/scenarios/new.txt",
         "src/test/go/go.mod",
@@ -98,6 +100,15 @@ final class InputsTest {
   void aTestThatAnotherUsesIsReadWhereThatOneRuns() {
     files.put(JAVA + "d/SeedsTest.java", tag("seeds") + tag("slow") + "import a.UnitTest;");
     assertThat(readersOf(JAVA + "a/UnitTest.java")).isEqualTo("[checks, units, seeds]");
+  }
+
+  @Test
+  void theSimulatorReadsTheCommandsOnlyIfItsTestsUseThem() {
+    String command = "modules/cli/src/main/java/sampo/cli/Main.java";
+    files.put(JAVA + "d/SeedsTest.java", tag("seeds") + "import sampo.tools.verify.A; Fixture");
+    assertThat(readersOf(command)).contains("units", "go").doesNotContain("simulator", "seeds");
+    files.put(JAVA + "d/Fixture.java", "import sampo" + ".tools.client.Connection;");
+    assertThat(readersOf(command)).isEqualTo(STAGES.toString());
   }
 
   @Test

@@ -21,11 +21,6 @@ public record LeaseTimes(Duration electionTimeout, Duration checkpointInterval, 
     }
   }
 
-  /// The defaults of `application.conf`.
-  public static LeaseTimes defaults(Duration electionTimeout) {
-    return new LeaseTimes(electionTimeout, Duration.ofMinutes(5), 4000);
-  }
-
   /// The minimum time to live, in seconds: 1.5 election timeouts, as in etcd. It is applied before
   /// a grant is proposed, because members with different election timeouts would otherwise
   /// disagree.

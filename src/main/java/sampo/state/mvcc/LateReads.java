@@ -28,19 +28,18 @@ public final class LateReads implements PartialResponse {
     private static final long BYTES = 256 << 10;
 
     private final boolean isRecorded;
-    private long keys = KEYS;
+    private long keys;
     private long bytes = BYTES;
 
     /// @param isRecorded whether a small response is recorded in the store. All members must then
     ///   record the same, so only a range with more than [#KEYS] key-values is left for later.
     Allowance(boolean isRecorded) {
-      this.isRecorded = isRecorded;
+      this(isRecorded, KEYS);
     }
 
-    /// Lowers the number of keys that are left.
-    Allowance withKeys(long left) {
-      keys = left;
-      return this;
+    Allowance(boolean isRecorded, long keys) {
+      this.isRecorded = isRecorded;
+      this.keys = keys;
     }
 
     /// Whether a range is left for later; otherwise it is deducted. Takes logarithmic time.

@@ -13,8 +13,8 @@ import sampo.history.ClockReading;
 import sampo.history.HistoryException;
 import sampo.history.Moment;
 import sampo.history.OpenMark;
-import sampo.history.TimeMark;
 import sampo.history.RevisionFinder;
+import sampo.history.TimeMark;
 import sampo.history.WallClock;
 import sampo.storage.Backend;
 

@@ -28,9 +28,4 @@ public record StoreLimits(long valueCacheBytes, long eventLogBytes, long indexBy
         plan.limit(MemoryPlan.Part.EVENT_LOG),
         plan.indexCeiling());
   }
-
-  /// The defaults of `application.conf`.
-  public static StoreLimits defaults() {
-    return new StoreLimits(32L << 20, 32L << 20);
-  }
 }

@@ -208,26 +208,26 @@ public final class ClientPort implements AutoCloseable {
     }
   }
 
+  /// The numbers are the defaults of etcd.
   private GrpcServer start(
       int maxMessageBytes,
       Duration timeout,
       @Nullable LiveTls tls,
       @Nullable HttpConnections withHttp) {
     var any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    var port = Port.of(any, 1, maxMessageBytes);
     try {
       return GrpcServer.start(
           new Port(
               tls == null
-                  ? port.sockets()
+                  ? List.of(new Port.Socket(any, null))
                   : List.of(new Port.Socket(any, tls), new Port.Socket(any, tls, true)),
-              port.workers(),
-              port.maxMessageBytes(),
-              port.maxCalls(),
-              port.minPingInterval(),
-              port.pingsWithoutCalls(),
-              port.pingAfter(),
-              port.pingTimeout(),
+              1,
+              maxMessageBytes,
+              Integer.MAX_VALUE,
+              Duration.ofSeconds(5),
+              false,
+              Duration.ofHours(2),
+              Duration.ofSeconds(20),
               timeout,
               connections),
           member.context(),
@@ -243,7 +243,7 @@ public final class ClientPort implements AutoCloseable {
 
   /// The port of a member with TLS that serves connections without TLS too.
   public int sharedPort() {
-    return server.ports().getLast();
+    return Integer.parseInt(server.addresses().getLast().replaceFirst(".*:", ""));
   }
 
   public JvmMember member() {

@@ -21,6 +21,7 @@ import sampo.datadir.StoredAges;
 import sampo.etcd.etcdserverpb.AlarmRequest;
 import sampo.etcd.etcdserverpb.AlarmRequest.AlarmAction;
 import sampo.etcd.etcdserverpb.AlarmType;
+import sampo.fixture.Defaults;
 import sampo.fixture.JvmMember;
 import sampo.fixture.ManualTime;
 import sampo.history.ClockReading;
@@ -28,7 +29,6 @@ import sampo.raft.MemberId;
 import sampo.service.request.Caller;
 import sampo.service.space.Compactor.Disk;
 import sampo.state.mvcc.Store;
-import sampo.state.mvcc.StoreLimits;
 import sampo.storage.MemoryBackend;
 
 /// Which revisions the retention compacts, and when, in virtual time.
@@ -144,7 +144,7 @@ final class AutoCompactionTest {
 
   @Test
   void theWallClockOfAWriteMakesNothingOld() {
-    try (var store = Store.open(new MemoryBackend(), StoreLimits.defaults())) {
+    try (var store = Store.open(new MemoryBackend(), Defaults.storeLimits())) {
       long right = 1_800_000_000_000L;
       long days = Duration.ofDays(2).toMillis();
       for (long millis : List.of(right, right + 1000, right - days, right + days, right + 2000)) {

@@ -14,10 +14,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import sampo.etcd.etcdserverpb.DeleteRangeRequest;
+import sampo.fixture.Defaults;
 import sampo.fixture.ManualTime;
 import sampo.raft.proposal.wire.Proposal;
 import sampo.state.mvcc.Store;
-import sampo.state.mvcc.StoreLimits;
 import sampo.state.mvcc.read.Resource;
 import sampo.storage.MemoryBackend;
 
@@ -41,7 +41,7 @@ final class RunawaysPropertyTest {
           "/registry/example.io/reports/prod/",
           "session:");
 
-  private final Store store = Store.open(new MemoryBackend(), StoreLimits.defaults());
+  private final Store store = Store.open(new MemoryBackend(), Defaults.storeLimits());
   private final Space space = new Space(QUOTA, 1L << 40, () -> 0);
   private final PrefixLimits limits =
       new PrefixLimits(new ReservedRoom(space, List.of()), true, Map.of(), new ManualTime());

@@ -6,6 +6,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import sampo.config.InitialCluster;
 import sampo.etcd.etcdserverpb.Member;
+import sampo.fixture.Defaults;
 import sampo.raft.Entry;
 import sampo.raft.proposal.wire.ClusterMember;
 import sampo.raft.proposal.wire.MemberChange;
@@ -15,7 +16,6 @@ import sampo.state.auth.AuthStore;
 import sampo.state.lease.LeaseListener;
 import sampo.state.lease.LeaseTable;
 import sampo.state.mvcc.Store;
-import sampo.state.mvcc.StoreLimits;
 import sampo.storage.MemoryBackend;
 
 /// The state machine alone keeps the member list up to date: nothing else of a member runs here,
@@ -26,7 +26,7 @@ final class MemberTableTest {
       InitialCluster.parse("a=http://10.0.0.1:2380,b=http://10.0.0.2:2380", "test");
 
   private final LeaseTable leases = new LeaseTable(LeaseListener.NONE);
-  private final Store store = Store.open(new MemoryBackend(), StoreLimits.defaults(), leases);
+  private final Store store = Store.open(new MemoryBackend(), Defaults.storeLimits(), leases);
   private final MemberTable members = new MemberTable();
   private final StateMachine machine =
       new StateMachine(

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import sampo.etcd.etcdserverpb.CompactionRequest;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
+import sampo.fixture.Defaults;
 import sampo.storage.Backend;
 import sampo.storage.JavaLevelDb;
 import sampo.storage.MemoryBackend;
@@ -63,7 +64,7 @@ class StoreBench {
 
   private void run(String name, Supplier<Backend> backend) {
     System.out.printf("%n== %s, %,d keys%n", name, KEYS);
-    Store store = Store.open(backend.get(), StoreLimits.defaults());
+    Store store = Store.open(backend.get(), Defaults.storeLimits());
     int[] order = shuffled();
     fill(store, "put new, random order", i -> order[i]);
     fill(store, "put again, random keys", _ -> random.nextInt(KEYS));
@@ -71,7 +72,7 @@ class StoreBench {
     for (int i = 0; i < 3; i++) {
       store.close();
       long begin = cpu();
-      Store opened = Store.open(backend.get(), StoreLimits.defaults());
+      Store opened = Store.open(backend.get(), Defaults.storeLimits());
       line("open with two revisions a key", cpu() - begin, 1);
       store = opened;
     }
@@ -80,7 +81,7 @@ class StoreBench {
     for (int i = 0; i < 3; i++) {
       store.close();
       long begin = cpu();
-      store = Store.open(backend.get(), StoreLimits.defaults());
+      store = Store.open(backend.get(), Defaults.storeLimits());
       line("open with one revision a key", cpu() - begin, 1);
     }
     memory();

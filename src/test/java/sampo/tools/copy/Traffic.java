@@ -30,7 +30,8 @@ final class Traffic implements ClientInterceptor {
   Duration timeout = Duration.ofSeconds(30);
 
   ClusterEndpoints to(String... members) {
-    return new ClusterEndpoints(List.of(members), new Dial(null, null, "--", List.of(this)), timeout);
+    return new ClusterEndpoints(
+        List.of(members), new Dial(null, null, "--", List.of(this)), timeout);
   }
 
   @Override

@@ -15,17 +15,19 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import sampo.etcd.etcdserverpb.CompactionRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.mvccpb.Event;
-import sampo.tools.client.Login;
 import sampo.tools.verify.Guarantee;
 import sampo.tools.verify.Operation;
 import sampo.tools.verify.Outcome;
 import sampo.tools.verify.compactions.CompactionChecker;
 import sampo.tools.verify.leases.LeaseHistory;
+import sampo.tools.verify.leases.LeaseOperation;
 import sampo.tools.verify.permissions.PermissionChecker;
 import sampo.tools.verify.watches.EventHistory;
 import sampo.tools.verify.watches.EventHistoryChecker;
@@ -48,7 +50,7 @@ public final class CompactionsAndPermissions implements Extension {
   ///   compacts
   /// @param permissionClients clients that watch keys in the name of a user; if there are any, one
   ///   more client changes the permissions of that user. Authentication must be enabled, and all
-  ///   connections must be in the name of root ([Login]).
+  ///   connections must be in the name of root ([sampo.tools.client.Login]).
   public CompactionsAndPermissions(
       int historyReaders, int permissionClients, Duration longestCompactionInterval) {
     this.historyReaders = historyReaders;
@@ -222,6 +224,22 @@ public final class CompactionsAndPermissions implements Extension {
     return compactions().operations().stream()
         .filter(operation -> request.isInstance(operation.request()))
         .filter(operation -> outcome.isInstance(operation.outcome()))
+        .count();
+  }
+
+  /// Returns the number of leases that were renewed, then expired, and deleted their keys.
+  long expiries() {
+    Set<Long> ended =
+        context()
+            .receivedEvents()
+            .distinctEvents()
+            .filter(event -> event.getType() == Event.EventType.DELETE)
+            .map(event -> event.getPrevKv().getLease())
+            .collect(Collectors.toSet());
+    return context().leases().stream()
+        .filter(lease -> ended.contains(lease.id()))
+        .filter(lease -> lease.operations(LeaseOperation.Revoked.class).findAny().isEmpty())
+        .filter(lease -> lease.operations(LeaseOperation.Confirmed.class).count() > 1)
         .count();
   }
 

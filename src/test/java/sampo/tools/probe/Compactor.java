@@ -2,6 +2,7 @@ package sampo.tools.probe;
 
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.concurrent.locks.LockSupport;
@@ -10,6 +11,7 @@ import java.util.random.RandomGenerator;
 import sampo.etcd.etcdserverpb.RangeResponse;
 import sampo.etcd.etcdserverpb.WatchCreateRequest;
 import sampo.tools.verify.Outcome;
+import sampo.tools.verify.watches.StreamTranscript;
 
 /// The only client that compacts. From time to time:
 ///
@@ -178,14 +180,28 @@ final class Compactor implements Runnable {
     await(stream, stream::isCreated, SAVE_TIMEOUT);
     if (stream.isCreated() && newest(endpoint).isPresent()) {
       long start = Math.max(1, compacted - 1 - random.nextInt(PAST));
-      stream.createAfter(compacted, all.toBuilder().setStartRevision(start).build());
-      if (!await(stream, stream::isAnyCompacted, TIMEOUT) && !stream.isClosed() && !isDone()) {
+      stream.create(all.toBuilder().setStartRevision(start).build());
+      BooleanSupplier isCanceled = () -> SideChecker.isCompacted(stream.transcript());
+      if (!await(stream, isCanceled, TIMEOUT) && !stream.isClosed() && !isDone()) {
         compactions.reportMissing(
             "was not canceled at %s after the compaction of %d: it starts at %d"
                 .formatted(endpoint, compacted, start));
       }
     }
-    receivedEvents.add(stream.close(), ReceivedEvents.End.CLOSED);
+    receivedEvents.add(withCompaction(stream.close(), compacted), ReceivedEvents.End.CLOSED);
+  }
+
+  /// Tells the checker that the member knew of the compaction before the second request, if there
+  /// is one.
+  private static StreamTranscript withCompaction(StreamTranscript transcript, long compacted) {
+    var lines = new ArrayList<StreamTranscript.Line>();
+    for (var line : transcript.lines()) {
+      if (line instanceof StreamTranscript.Sent && !lines.isEmpty()) {
+        lines.add(new StreamTranscript.Compacted(compacted));
+      }
+      lines.add(line);
+    }
+    return new StreamTranscript(transcript.who(), lines);
   }
 
   private boolean await(WatcherStream stream, BooleanSupplier condition, Duration timeout) {

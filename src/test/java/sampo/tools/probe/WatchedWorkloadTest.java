@@ -185,7 +185,7 @@ final class WatchedWorkloadTest {
     Counts counts = responses.sideCounts;
     int calls = responses.tampering.isEmpty() ? ENOUGH_CALLS : ENOUGH_CALLS_WITH_TAMPERING;
     return probe.recorder().calls().size() >= calls
-        && (counts.leaseClients() == 0 || probe.expiries() > 0)
+        && (counts.leaseClients() == 0 || extension.expiries() > 0)
         && (counts.historyReaders() == 0
             || extension.count(CompactionRequest.class, Outcome.class) >= ENOUGH_COMPACTIONS)
         && (counts.permissionClients() == 0

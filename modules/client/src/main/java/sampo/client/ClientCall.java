@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 import sampo.api.ask.AskProtocol;
 import sampo.client.requests.ClientRequest;
 import sampo.client.requests.ClientWriter;
-import sampo.client.requests.InFlightLimit;
 import sampo.client.requests.Route;
 import sampo.client.requests.Sender;
 import sampo.client.transport.CallDeadline;
@@ -25,8 +24,8 @@ import sampo.util.threads.Failures;
 /// One request in flight: where and when it is sent. [CallDeadline] has its times, and
 /// [CallOutcome] its stage and its result.
 ///
-/// 1. The call waits for its turn ([InFlightLimit]). Then it takes the best member that [Route]
-///    knows, or searches for members if there is none.
+/// 1. The call waits for its turn ([sampo.client.requests.InFlightLimit]). Then it takes the best
+///    member that [Route] knows, or searches for members if there is none.
 /// 2. It checks that the member is reachable, unless the member has just answered something.
 /// 3. It sends the request.
 /// 4. If a read gets no answer, or an error that may pass, the call tries the next member, until

@@ -8,9 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import sampo.client.recipes.LeaseKeeper;
-import sampo.client.recipes.ReleaseDeadline;
 import sampo.client.requests.ClientRequest;
-import sampo.client.requests.HistoryChanges;
 import sampo.client.requests.Route;
 import sampo.client.requests.Turn;
 import sampo.client.transport.ClientThreads;
@@ -134,8 +132,8 @@ record InnerClient(
         });
   }
 
-  /// Gives [HistoryChanges] a linearizable response. An owner may send nothing but renewals, which
-  /// a member that lags serves too.
+  /// Gives [sampo.client.requests.HistoryChanges] a linearizable response. An owner may send
+  /// nothing but renewals, which a member that lags serves too.
   private void checkHistory() {
     calls
         .history()
@@ -170,8 +168,8 @@ record InnerClient(
     return settings.timeout().multipliedBy(9).dividedBy(10);
   }
 
-  /// Completes with a release, a resignation or a revocation, or at the [ReleaseDeadline]. The
-  /// client goes on trying after that.
+  /// Completes with a release, a resignation or a revocation, or at the
+  /// [sampo.client.recipes.ReleaseDeadline]. The client goes on trying after that.
   CompletableFuture<Void> awaitRelease(CompletableFuture<?> released) {
     if (released.isDone()) {
       return CompletableFuture.completedFuture(null);

@@ -11,12 +11,11 @@ import sampo.client.recipes.Place;
 import sampo.client.recipes.PlaceState;
 import sampo.client.recipes.PlaceState.Event;
 import sampo.coordination.Fence;
-import sampo.etcd.LockRecipe;
 import sampo.util.threads.Failures;
 import sampo.util.threads.Waits;
 
-/// The place of a [LockCall] in the queue of a lock or an election ([sampo.etcd.LockRecipe]): a state machine
-/// with the transitions of [PlaceState]. Thread-safe.
+/// The place of a [LockCall] in the queue of a lock or an election ([sampo.etcd.LockRecipe]): a
+/// state machine with the transitions of [PlaceState]. Thread-safe.
 ///
 /// Only [#fire] changes the state, and [#begin] starts the work of each new one. [QueueWrites] has
 /// the writes of that work, and [TurnSearch] its reads.
@@ -219,7 +218,10 @@ final class LockWaiter implements Place {
   /// Ends the wait, or tells the owner of its loss.
   void sessionEnded() {
     leaveSession();
-    fire(acquired.completeExceptionally(session.endedFailure()) ? Event.GIVE_UP : Event.SESSION_ENDED);
+    fire(
+        acquired.completeExceptionally(session.endedFailure())
+            ? Event.GIVE_UP
+            : Event.SESSION_ENDED);
   }
 
   /// The clock can end a session before its timer does.

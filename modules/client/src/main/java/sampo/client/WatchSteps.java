@@ -3,7 +3,6 @@ package sampo.client;
 import com.google.protobuf.ByteString;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import sampo.client.requests.HistoryChanges;
 import sampo.client.requests.SeenHistory;
 import sampo.client.requests.Updates;
 import sampo.etcd.EtcdError;
@@ -26,7 +25,8 @@ import sampo.util.threads.Failures;
 /// 4. When no member serves a request, the watch waits, and sends the same request again.
 /// 5. After that, and when a member is behind the watch, it reads the newest revision. If this or a
 ///    page shows that the history has changed ([SeenHistory]), it lists as in step 3.
-/// 6. So it does when any other response to the client has shown that ([HistoryChanges]).
+/// 6. So it does when any other response to the client has shown that
+///    ([sampo.client.requests.HistoryChanges]).
 final class WatchSteps implements Updates<WatchUpdate> {
 
   /// The most pairs that a page has at first, and later.
@@ -51,7 +51,7 @@ final class WatchSteps implements Updates<WatchUpdate> {
     /// Completes after the time that the client waits after an interruption.
     CompletionStage<?> pause();
 
-    /// The number of [HistoryChanges] that the client has detected.
+    /// The number of [sampo.client.requests.HistoryChanges] that the client has detected.
     default long historyChanges() {
       return 0;
     }

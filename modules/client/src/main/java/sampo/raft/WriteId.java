@@ -16,9 +16,4 @@ public record WriteId(long writer, long sequence, long lowestAwaited, List<Long>
   public WriteId {
     givenUp = List.copyOf(givenUp);
   }
-
-  /// A write of a client that has given up no higher number.
-  public WriteId(long writer, long sequence, long lowestAwaited) {
-    this(writer, sequence, lowestAwaited, List.of());
-  }
 }

@@ -14,11 +14,11 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import sampo.etcd.etcdserverpb.PutRequest;
+import sampo.fixture.Defaults;
 import sampo.raft.MemberId;
 import sampo.state.integrity.StoreHashes;
 import sampo.state.integrity.StoreReport;
 import sampo.state.mvcc.Store;
-import sampo.state.mvcc.StoreLimits;
 import sampo.storage.BackendException;
 import sampo.storage.MemoryBackend;
 
@@ -31,7 +31,7 @@ final class HashExchangeTest {
 
   private record Sent(MemberId to, Exchange.Rpc<StoreReport> message) {}
 
-  private final Store store = Store.open(new MemoryBackend(), StoreLimits.defaults());
+  private final Store store = Store.open(new MemoryBackend(), Defaults.storeLimits());
   private final List<Sent> sent = new ArrayList<>();
   private final Queue<Exchange.Message<StoreReport>> mailbox = new ArrayDeque<>();
   private final Queue<Runnable> scans = new ArrayDeque<>();

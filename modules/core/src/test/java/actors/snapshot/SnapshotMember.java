@@ -12,11 +12,11 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import sampo.etcd.etcdserverpb.PutRequest;
+import sampo.fixture.Defaults;
 import sampo.raft.MemberId;
 import sampo.state.mvcc.BackupSource;
 import sampo.state.mvcc.BackupStream;
 import sampo.state.mvcc.Store;
-import sampo.state.mvcc.StoreLimits;
 import sampo.storage.MemoryBackend;
 
 /// A member with a store, and what its [SnapshotTransfer] did. It installs snapshots in memory.
@@ -24,7 +24,7 @@ final class SnapshotMember implements AutoCloseable {
 
   final MemberId id;
   final MemoryBackend backend = new MemoryBackend();
-  final Store store = Store.open(backend, StoreLimits.defaults());
+  final Store store = Store.open(backend, Defaults.storeLimits());
 
   /// The calls of the listener, as text.
   final List<String> sending = new CopyOnWriteArrayList<>();
@@ -94,7 +94,7 @@ final class SnapshotMember implements AutoCloseable {
 
   /// A backup of the store that was installed last.
   byte[] installedBackup() {
-    return bytes(Store.open(installed, StoreLimits.defaults()).snapshot());
+    return bytes(Store.open(installed, Defaults.storeLimits()).snapshot());
   }
 
   private static byte[] bytes(BackupSource source) {

@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import sampo.fixture.Defaults;
 
 /// The fence with what old and upgraded stores know. `actors.HistoriesTest` has it with the roles.
 final class HistoryFenceTest {
@@ -84,7 +85,7 @@ final class HistoryFenceTest {
     }
     var last = new EntryId(start, (start + 9) / 10);
     var terms = base.index() > 0 ? List.of(base) : List.of(new EntryId(1, 1), new EntryId(11, 2));
-    var alone = Membership.of(List.of(PEER));
+    var alone = Defaults.membership(List.of(PEER));
     var log = new RaftLog(base, last, start == 0 ? List.of() : terms, alone, List.of(), entries);
     entries.addAll(0, List.of(memberships));
     fence.recover(log, entries, base.index(), term);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
+import sampo.fixture.Defaults;
 import sampo.raft.proposal.wire.MemberChange;
 import sampo.raft.proposal.wire.Proposal;
 
@@ -13,7 +14,7 @@ final class MembershipHistoryTest {
   private final MembershipHistory history = new MembershipHistory(voters(1, 2, 3));
 
   private static Membership voters(long... ids) {
-    return Membership.of(Arrays.stream(ids).mapToObj(MemberId::new).toList());
+    return Defaults.membership(Arrays.stream(ids).mapToObj(MemberId::new).toList());
   }
 
   private void add(long index, Membership next) {

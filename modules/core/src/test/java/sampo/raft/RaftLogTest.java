@@ -7,13 +7,14 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import sampo.fixture.Defaults;
 import sampo.raft.proposal.wire.MemberChange;
 import sampo.raft.proposal.wire.Proposal;
 
 /// The rules for `log[]` of Figure 2.
 final class RaftLogTest {
 
-  static final Membership ALONE = Membership.of(List.of(new MemberId(1)));
+  static final Membership ALONE = Defaults.membership(List.of(new MemberId(1)));
 
   /// The size of each entry in this test.
   private static final int SIZE = 35;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import sampo.fixture.Defaults;
 
 /// How linearizable reads wait until a quorum confirms the leader (thesis §6.4).
 final class ReadRoundsTest {
@@ -13,7 +14,7 @@ final class ReadRoundsTest {
   private static final MemberId B = new MemberId(2);
   private static final MemberId C = new MemberId(3);
 
-  private static final Membership THREE = Membership.of(List.of(A, B, C));
+  private static final Membership THREE = Defaults.membership(List.of(A, B, C));
 
   private final ReadRounds<String> rounds = new ReadRounds<>();
 
@@ -90,7 +91,7 @@ final class ReadRoundsTest {
   /// Many rounds, because a fault may depend on the number of the round.
   @Test
   void confirmationsOfOneRoundDoNotCountForTheNext() {
-    var five = Membership.of(LongStream.rangeClosed(1, 5).mapToObj(MemberId::new).toList());
+    var five = Defaults.membership(LongStream.rangeClosed(1, 5).mapToObj(MemberId::new).toList());
     for (long round = 1; round <= 10_000; round++) {
       rounds.add("x");
       rounds.begin(round + 7);

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
+import sampo.fixture.Defaults;
 
 /// The small classes of `sampo.raft`.
 final class ValuesTest {
@@ -15,7 +16,7 @@ final class ValuesTest {
   private static final MemberId A = new MemberId(1);
   private static final MemberId B = new MemberId(2);
   private static final MemberId C = new MemberId(3);
-  private static final Membership THREE = Membership.of(List.of(C, A, B));
+  private static final Membership THREE = Defaults.membership(List.of(C, A, B));
 
   /// Another number would make a member that restarts take entries as committed that are not.
   @Test
@@ -130,7 +131,7 @@ final class ValuesTest {
 
     @Test
     void aSingleMemberHasNobodyToLeadAfterIt() {
-      var alone = new Replication(A, Membership.of(List.of(A)), 5);
+      var alone = new Replication(A, Defaults.membership(List.of(A)), 5);
       assertThat(alone.quorumIndex(5)).isEqualTo(5);
       assertThat(alone.furthest(_ -> true)).isNull();
     }
@@ -141,13 +142,13 @@ final class ValuesTest {
 
     @Test
     void isSortedAndWithoutDuplicates() {
-      assertThat(Membership.of(List.of(B, A, B)).voters()).containsExactly(A, B);
+      assertThat(Defaults.membership(List.of(B, A, B)).voters()).containsExactly(A, B);
       assertThat(THREE.peersOf(B)).containsExactly(A, C);
     }
 
     @Test
     void needsAVoter() {
-      assertThatThrownBy(() -> Membership.of(List.of()))
+      assertThatThrownBy(() -> Defaults.membership(List.of()))
           .isInstanceOf(IllegalArgumentException.class);
     }
 

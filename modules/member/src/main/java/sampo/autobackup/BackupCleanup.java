@@ -9,8 +9,8 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sampo.backup.archive.Keep;
 import sampo.backup.archive.BackupRetention;
+import sampo.backup.archive.Keep;
 import sampo.monitoring.metrics.Metrics;
 
 /// Deletes the files that [BackupRetention] chooses. A failure is a warning of its own: it stops no

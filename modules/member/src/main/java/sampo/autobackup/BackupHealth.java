@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sampo.backup.archive.Archiver;
+import sampo.backup.archive.BackupRetention;
 import sampo.backup.archive.Label;
 import sampo.backup.archive.MemberFiles;
 import sampo.backup.archive.Restorable;
 import sampo.backup.archive.Restorable.Problem;
-import sampo.backup.archive.BackupRetention;
 import sampo.backup.archive.SavedBackup;
 import sampo.config.BackupSettings;
 import sampo.monitoring.insight.BackupState.Access;
@@ -309,7 +309,8 @@ final class BackupHealth {
     }
   }
 
-  private boolean wantsBackup(@Nullable SavedBackup base, MemberFiles all, BackupRetention retention) {
+  private boolean wantsBackup(
+      @Nullable SavedBackup base, MemberFiles all, BackupRetention retention) {
     if (base == null) {
       return false;
     }

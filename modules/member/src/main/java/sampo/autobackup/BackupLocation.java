@@ -28,8 +28,8 @@ import sampo.config.Settings;
 import sampo.history.HistoryException;
 import sampo.startup.BackupDirContents;
 import sampo.startup.DataState;
-import sampo.startup.StartupEnvironment;
 import sampo.startup.MemberRecord;
+import sampo.startup.StartupEnvironment;
 import sampo.storage.IoFailure;
 import sampo.util.threads.Threads;
 
@@ -250,7 +250,8 @@ public final class BackupLocation {
   }
 
   /// See [StartupEnvironment#reserve].
-  public void reserve(StartupEnvironment.NewCluster cluster, Set<String> addresses, boolean isDeclared)
+  public void reserve(
+      StartupEnvironment.NewCluster cluster, Set<String> addresses, boolean isDeclared)
       throws IOException {
     if (backups.location() == null) {
       return;

@@ -13,7 +13,6 @@ import sampo.config.InvalidSettings;
 import sampo.config.Settings;
 import sampo.datadir.DataDirectory;
 import sampo.datadir.IdleDirectory;
-import sampo.startup.Disk;
 import sampo.storage.IoFailure;
 
 /// Makes a member the only one of a new cluster, before it opens a port for clients or peers.
@@ -23,7 +22,8 @@ import sampo.storage.IoFailure;
 /// 2. The revision of its closed store is raised ([sampo.state.mvcc.RevisionBump]).
 /// 3. It runs once more, which deletes the log before the bump.
 ///
-/// After a crash, all steps can be run again. [Disk.Continuing] makes the next startup do so.
+/// After a crash, all steps can be run again. [sampo.startup.Disk.Continuing] makes the next
+/// startup do so.
 public final class ForcedCluster {
 
   private static final Logger LOGGER = LoggerFactory.getLogger("sampo.node");

@@ -113,7 +113,8 @@ final class RecoveryRules {
         reports.stream()
             .filter(each ->
                 each.backups().status() != BackupDirContents.Status.READ
-                    && !(acceptsLoss && each.backups().status() == BackupDirContents.Status.UNREADABLE)
+                    && !(acceptsLoss
+                        && each.backups().status() == BackupDirContents.Status.UNREADABLE)
                     && !isReadElsewhere(each.backups()));
     return unread
         .max(Comparator.comparing(this::isThis))
@@ -133,7 +134,8 @@ final class RecoveryRules {
         && reports.stream()
             .map(StartupReport::backups)
             .anyMatch(each ->
-                each.status() == BackupDirContents.Status.READ && each.location().equals(backups.location()));
+                each.status() == BackupDirContents.Status.READ
+                    && each.location().equals(backups.location()));
   }
 
   private long firstRevision() {
@@ -188,7 +190,8 @@ final class RecoveryRules {
           directories(true).toList());
     }
     Survivor continueFrom = Objects.requireNonNull(named.get().holder.heldData()).survivor();
-    if (!evidence.silent().isEmpty() && !(continueFrom.ignoresSilent() && evidence.isSilenceLong())) {
+    if (!evidence.silent().isEmpty()
+        && !(continueFrom.ignoresSilent() && evidence.isSilenceLong())) {
       return Cause.SILENT.waits(
           evidence.silent(),
           "waits: %s continues alone once %s have started with --continue-from=%s, or without data:"

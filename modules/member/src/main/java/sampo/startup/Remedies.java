@@ -276,7 +276,9 @@ final class Remedies {
     Step keep = idle.contains(address) ? Step.restart(List.of(address)) : new Step.ByHand(manual);
     return Stream.concat(
         Stream.of(Remedy.of("To keep them", keep)),
-        continueFrom().map(continueFrom -> withSuffix("To lose them", continueFrom, true, false)).stream());
+        continueFrom()
+            .map(continueFrom -> withSuffix("To lose them", continueFrom, true, false))
+            .stream());
   }
 
   // -- silent members
@@ -287,7 +289,8 @@ final class Remedies {
     Stream<Remedy> giveUp = withoutSilent(silent);
     Survivor continueFrom = continueFrom().orElse(null);
     if (continueFrom != null) {
-      start = Remedy.of(start.purpose(), Step.restart(silent, new Setting.ContinueFrom(continueFrom)));
+      start =
+          Remedy.of(start.purpose(), Step.restart(silent, new Setting.ContinueFrom(continueFrom)));
       String purpose = GONE + " and cannot start again, to go on without their writes";
       giveUp = Stream.of(withSuffix(purpose, continueFrom, false, true));
     }
@@ -384,7 +387,8 @@ final class Remedies {
     var declaring = declaring();
     if (declaring.contains(flags.address())
         && !RecoveryRules.hasSource(evidence)
-        && reports.stream().allMatch(each -> each.backups().status() == BackupDirContents.Status.READ)) {
+        && reports.stream()
+            .allMatch(each -> each.backups().status() == BackupDirContents.Status.READ)) {
       return Stream.of(
           Remedy.of(
               "No location has the declared state. For the newest one, if there is any",

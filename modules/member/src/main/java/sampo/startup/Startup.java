@@ -106,7 +106,8 @@ public final class Startup {
       backoff = BACKOFF.after(backoff);
       roundsLeft = backoff;
       failure = null;
-      backups = backups.status() == BackupDirContents.Status.UNREAD ? backups : machine.readBackups();
+      backups =
+          backups.status() == BackupDirContents.Status.UNREAD ? backups : machine.readBackups();
     }
     Decision.Step step = decide();
     standing = evidence().standing(claimed != null);
@@ -172,7 +173,8 @@ public final class Startup {
         && !backups.isBucket()
         && !backups.isDeclarationUsed()) {
       try {
-        machine.reserve(new StartupEnvironment.NewCluster(clusterId, 0), evidence().members(), true);
+        machine.reserve(
+            new StartupEnvironment.NewCluster(clusterId, 0), evidence().members(), true);
       } catch (StartupEnvironment.Unavailable _) {
         // The backups of the member fail too, and report it.
       }
@@ -200,7 +202,8 @@ public final class Startup {
     }
   }
 
-  private Decision.Step claim(Decision.Exclusive decision) throws StartupEnvironment.Unavailable, IOException {
+  private Decision.Step claim(Decision.Exclusive decision)
+      throws StartupEnvironment.Unavailable, IOException {
     claimed = decision;
     standing = evidence().standing(true);
     if (decision instanceof Decision.Restore restore
@@ -227,7 +230,9 @@ public final class Startup {
         if (disk instanceof Disk.Inspected) {
           Survivor continueFrom = Objects.requireNonNull(flags.survivor());
           reserve(
-              new StartupEnvironment.NewCluster(continueFrom.clusterId(), firstRevision), false, continueFrom.acceptsLoss());
+              new StartupEnvironment.NewCluster(continueFrom.clusterId(), firstRevision),
+              false,
+              continueFrom.acceptsLoss());
         }
         machine.continueAlone(firstRevision);
         yield new Decision.Resume();

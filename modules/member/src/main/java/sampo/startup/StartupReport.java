@@ -12,7 +12,8 @@ import sampo.config.Survivor;
 /// The evidence that a process shares while it has not started its member. All processes decide
 /// from the same reports, and so agree on the one that acts.
 ///
-/// The components of this record and of those in it are sent as JSON. Never change the name that one has there.
+/// The components of this record and of those in it are sent as JSON. Never change the name that
+/// one has there.
 ///
 /// @param named the addresses of the members in its flags and its data
 /// @param asked the addresses that it asks
@@ -36,12 +37,16 @@ public record StartupReport(
   ///
   /// @param bootstraps whether it may begin an empty cluster
   /// @param restores whether it restores a backup if no member has data
-  /// @param canRestore whether it is able to restore a backup, which it does if that is newer than the
-  ///   data of the member that `--continue-from` names
+  /// @param canRestore whether it is able to restore a backup, which it does if that is newer than
+  ///   the data of the member that `--continue-from` names
   /// @param isFirst see [StartupFlags#isFirst]
   /// @param declaration as [sampo.config.RestoreSettings#declaration]; empty for none
   public record Powers(
-      boolean bootstraps, boolean restores, @SerializedName("helps") boolean canRestore, boolean isFirst, String declaration) {
+      boolean bootstraps,
+      boolean restores,
+      @SerializedName("helps") boolean canRestore,
+      boolean isFirst,
+      String declaration) {
     public Powers {
       Objects.requireNonNull(declaration);
     }

@@ -32,7 +32,9 @@ final class RpcsTest {
   @Test
   void everyMethodOfTheProtoFilesHasARow() throws IOException {
     var declared = new ArrayList<String>();
-    for (var root : List.of("src/main/proto", "modules/member/src/main/proto", "modules/client/src/main/proto")) {
+    for (var root :
+        List.of(
+            "src/main/proto", "modules/member/src/main/proto", "modules/client/src/main/proto")) {
       try (var files = Files.walk(Path.of(root))) {
         for (var file : files.filter(Files::isRegularFile).toList()) {
           declared.addAll(methodsOf(Files.readString(file)));

@@ -29,6 +29,7 @@ import sampo.etcd.KeyRange;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.mvccpb.Event;
 import sampo.etcd.mvccpb.KeyValue;
+import sampo.fixture.Defaults;
 import sampo.history.HistoryException;
 import sampo.history.Moment;
 import sampo.state.lease.Lease;
@@ -36,7 +37,6 @@ import sampo.state.lease.LeaseListener;
 import sampo.state.lease.LeaseTable;
 import sampo.state.mvcc.KeyHash;
 import sampo.state.mvcc.Store;
-import sampo.state.mvcc.StoreLimits;
 import sampo.storage.MemoryBackend;
 
 /// Members archive any history, with compactions, elections, restarts, crashes and outages of the
@@ -141,7 +141,7 @@ final class ArchiveModelTest {
 
   private void hashAll() {
     var leases = new LeaseTable(LeaseListener.NONE);
-    var store = Store.open(new MemoryBackend(), StoreLimits.defaults(), leases);
+    var store = Store.open(new MemoryBackend(), Defaults.storeLimits(), leases);
     var machine = ArchivedMember.machine(store, leases);
     for (var entry : log.entries()) {
       ArchivedMember.apply(store, machine, log, 1);
@@ -202,7 +202,7 @@ final class ArchiveModelTest {
       state.restore(backend, 0);
       isExact = state.warnings().isEmpty();
     }
-    var store = Store.open(backend, StoreLimits.defaults());
+    var store = Store.open(backend, Defaults.storeLimits());
     var all = RangeRequest.newBuilder().setKey(KeyRange.ZERO_BYTE).setRangeEnd(KeyRange.ZERO_BYTE);
     assertThat(store.view().revision()).isEqualTo(expected.revision());
     assertThat(store.view().range(all.build()).getKvsList()).isEqualTo(expected.keys());

@@ -20,13 +20,13 @@ import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RequestOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.etcd.mvccpb.KeyValue;
+import sampo.fixture.Defaults;
 import sampo.raft.proposal.wire.MemberChange;
 import sampo.raft.proposal.wire.Proposal;
 import sampo.raft.proposal.wire.PublishMember;
 import sampo.state.lease.Lease;
 import sampo.state.lease.LeaseTable;
 import sampo.state.mvcc.Store;
-import sampo.state.mvcc.StoreLimits;
 import sampo.storage.Backend;
 import sampo.storage.MemoryBackend;
 
@@ -106,7 +106,7 @@ final class ArchivedLog {
                   return true;
                 });
     // Changes of tables between two revisions may not have been saved.
-    var store = Store.open(rows, StoreLimits.defaults());
+    var store = Store.open(rows, Defaults.storeLimits());
     log.leases.clear();
     store
         .rows(LeaseTable.TABLE)

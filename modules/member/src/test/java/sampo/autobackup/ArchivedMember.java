@@ -16,6 +16,7 @@ import sampo.backup.destination.Encryption;
 import sampo.backup.destination.Location;
 import sampo.backup.destination.ServerSideEncryption;
 import sampo.config.BackupSettings;
+import sampo.fixture.Defaults;
 import sampo.raft.proposal.wire.Proposal;
 import sampo.state.apply.AlarmMachine;
 import sampo.state.apply.AuthMachine;
@@ -26,7 +27,6 @@ import sampo.state.auth.AuthStore;
 import sampo.state.lease.LeaseListener;
 import sampo.state.lease.LeaseTable;
 import sampo.state.mvcc.Store;
-import sampo.state.mvcc.StoreLimits;
 import sampo.state.mvcc.Throttle;
 import sampo.storage.MemoryBackend;
 
@@ -127,7 +127,7 @@ final class ArchivedMember {
   void restart() {
     kill();
     var leases = new LeaseTable(LeaseListener.NONE);
-    store = Store.open(backend, StoreLimits.defaults(), leases);
+    store = Store.open(backend, Defaults.storeLimits(), leases);
     machine = machine(store, leases);
     destination.real = settings.open();
     epoch = new BackupEpoch(store, this::confirm, this::publish);

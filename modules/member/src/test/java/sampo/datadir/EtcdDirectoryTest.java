@@ -18,10 +18,10 @@ import org.junit.jupiter.api.io.TempDir;
 import sampo.config.InvalidSettings;
 import sampo.config.Settings;
 import sampo.config.flags.Flags;
+import sampo.fixture.Defaults;
 import sampo.fixture.ManualTime;
 import sampo.startup.Disk;
 import sampo.state.mvcc.Store;
-import sampo.state.mvcc.StoreLimits;
 import sampo.storage.Directories;
 import sampo.storage.NativeLevelDb;
 
@@ -80,7 +80,7 @@ final class EtcdDirectoryTest {
   private void hasTheData(String name) {
     Path data = folder.resolve(name);
     try (var store =
-        Store.open(NativeLevelDb.open(data.resolve("member/store")), StoreLimits.defaults())) {
+        Store.open(NativeLevelDb.open(data.resolve("member/store")), Defaults.storeLimits())) {
       assertThat(store.view().revision()).isEqualTo(17);
     }
     assertThat(data.resolve("member.etcd/snap/db")).exists();

@@ -19,10 +19,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import sampo.config.ApplicationConf;
 import sampo.config.flags.Flags;
+import sampo.fixture.Defaults;
 import sampo.fixture.ManualTime;
 import sampo.state.mvcc.RandomStore;
 import sampo.state.mvcc.Store;
-import sampo.state.mvcc.StoreLimits;
 import sampo.storage.Directories;
 import sampo.storage.NativeLevelDb;
 
@@ -53,7 +53,7 @@ final class ReceivedStoreTest {
   void createOldStore() {
     try (var claimed = claim()) {
       NativeLevelDb.open(member("journal")).close();
-      var store = Store.open(NativeLevelDb.open(member("store")), StoreLimits.defaults());
+      var store = Store.open(NativeLevelDb.open(member("store")), Defaults.storeLimits());
       for (int i = 1; i <= OLD; i++) {
         store.begin().commit(i, 1);
       }
@@ -90,7 +90,7 @@ final class ReceivedStoreTest {
   private void assertStartsWith(int applied) throws IOException {
     for (int start = 1; start <= 2; start++) {
       try (var claimed = claim()) {
-        var store = Store.open(NativeLevelDb.open(member("store")), StoreLimits.defaults());
+        var store = Store.open(NativeLevelDb.open(member("store")), Defaults.storeLimits());
         assertThat(store.appliedIndex()).isEqualTo(applied);
         store.close();
         claimed.confirm();

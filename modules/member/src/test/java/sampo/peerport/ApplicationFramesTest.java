@@ -38,10 +38,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import sampo.fixture.AwaitTimeout;
 import sampo.api.ask.AskProtocol;
 import sampo.client.transport.PeerSecret;
 import sampo.config.ApplicationConf;
+import sampo.fixture.AwaitTimeout;
 import sampo.monitoring.metrics.Metrics;
 import sampo.raft.MemberId;
 import sampo.remoting.StalledConnections;
@@ -213,7 +213,8 @@ final class ApplicationFramesTest {
   }
 
   private CompletableFuture<Object> askForIdentity(ActorSystem application) {
-    return Patterns.ask(application.actorSelection(server), new Identify("id"), AwaitTimeout.TIMEOUT)
+    return Patterns.ask(
+            application.actorSelection(server), new Identify("id"), AwaitTimeout.TIMEOUT)
         .toCompletableFuture();
   }
 

@@ -14,13 +14,13 @@ import java.util.stream.Stream;
 import sampo.etcd.EtcdException;
 import sampo.etcd.etcdserverpb.CompactionRequest;
 import sampo.etcd.etcdserverpb.PutRequest;
+import sampo.fixture.Defaults;
 import sampo.raft.MemberId;
 import sampo.state.integrity.StoreHashes;
 import sampo.state.integrity.StoreReport;
 import sampo.state.mvcc.Batch;
 import sampo.state.mvcc.Damage;
 import sampo.state.mvcc.Store;
-import sampo.state.mvcc.StoreLimits;
 import sampo.state.mvcc.Throttle;
 import sampo.storage.MemoryBackend;
 import sampo.util.time.Time;
@@ -37,7 +37,7 @@ final class Trio {
     long lastRefused;
 
     final MemoryBackend rows = new MemoryBackend();
-    final Store store = Store.open(rows, StoreLimits.defaults());
+    final Store store = Store.open(rows, Defaults.storeLimits());
     final StoreHashes hashes = new StoreHashes(store::view, () -> lastRefused, Throttle.FULL);
     private int applied;
     boolean silent;

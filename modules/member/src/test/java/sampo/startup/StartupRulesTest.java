@@ -121,7 +121,8 @@ final class StartupRulesTest {
     return backups(revision, "t", revision, false);
   }
 
-  private static BackupDirContents backups(long revision, String token, long reserved, boolean isUsed) {
+  private static BackupDirContents backups(
+      long revision, String token, long reserved, boolean isUsed) {
     var members =
         new MemberRecord(
             7, MemberRecord.hash(token), Set.of("a:1", "b:1", "c:1"), Set.of(), reserved, 100);
@@ -395,7 +396,8 @@ final class StartupRulesTest {
     waits("d", Cause.OTHER_INSTALLATION, "c:1");
   }
 
-  private static BackupDirContents with(BackupDirContents own, DataState timeline, MemberRecord... records) {
+  private static BackupDirContents with(
+      BackupDirContents own, DataState timeline, MemberRecord... records) {
     return new BackupDirContents(
         own.status(),
         own.location(),

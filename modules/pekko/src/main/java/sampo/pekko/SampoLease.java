@@ -22,7 +22,6 @@ import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.jspecify.annotations.Nullable;
 import sampo.client.SampoClient;
-import sampo.client.Session;
 import sampo.client.WatchUpdate;
 import sampo.etcd.etcdserverpb.WatchCreateRequest;
 import sampo.pekko.OwnedKeys.Holding;
@@ -32,7 +31,8 @@ import sampo.remoting.SchedulerTime;
 /// resolver, cluster singletons and sharding use it if their configuration names
 /// `pekko.coordination.lease.sampo`.
 ///
-/// 1. The leases of an actor system share a [Session], whose time to live is `heartbeat-timeout`.
+/// 1. The leases of an actor system share a [sampo.client.Session], whose time to live is
+///    `heartbeat-timeout`.
 /// 2. A transaction puts the key of the lease, with the name of the owner, if there is no such key.
 /// 3. The lease is held as long as the session is alive by the local clock and nobody changes the
 ///    key. The session ends for its owner before the members can delete the key, so no two owners

@@ -115,7 +115,9 @@ public final class RoleCommand {
             "unexpected endkey argument with --%s flag".formatted(prefix ? "prefix" : "from-key"));
       }
       var range = KeySelection.range(key, end, prefix, fromKey);
-      return range.first().isEmpty() ? new KeySelection.Range(KeyRange.ZERO_BYTE, range.end()) : range;
+      return range.first().isEmpty()
+          ? new KeySelection.Range(KeyRange.ZERO_BYTE, range.end())
+          : range;
     }
   }
 

@@ -21,8 +21,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import sampo.cli.connect.MemberReports;
 import sampo.monitoring.insight.Health;
-import sampo.monitoring.insight.RecentMetrics;
 import sampo.monitoring.insight.Load;
+import sampo.monitoring.insight.RecentMetrics;
 import sampo.util.text.Characters;
 
 /// The screen of `sampo top`: the members, and the load of all of them together.

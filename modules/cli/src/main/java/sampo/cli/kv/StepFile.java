@@ -65,7 +65,8 @@ final class StepFile implements Consumer<UndoStep>, AutoCloseable {
     out.flush();
     var in = CodedInputStream.newInstance(Channels.newInputStream(file.position(0)), 1 << 16);
     while (!in.isAtEnd()) {
-      steps.accept(new UndoStep(Action.valueOf(in.readString()), in.readBytes(), read(in), read(in)));
+      steps.accept(
+          new UndoStep(Action.valueOf(in.readString()), in.readBytes(), read(in), read(in)));
       in.resetSizeCounter();
     }
   }

@@ -178,7 +178,8 @@ public final class Watch implements Callable<Integer> {
     if (keys.size() == 2 && prefix) {
       throw options.misuse("`range_end` and `--prefix` are mutually exclusive");
     }
-    var range = KeySelection.range(keys.getFirst(), keys.size() > 1 ? keys.getLast() : null, prefix, false);
+    var range =
+        KeySelection.range(keys.getFirst(), keys.size() > 1 ? keys.getLast() : null, prefix, false);
     var request =
         WatchCreateRequest.newBuilder()
             .setKey(range.first())

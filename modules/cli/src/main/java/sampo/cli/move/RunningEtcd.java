@@ -89,7 +89,8 @@ record RunningEtcd(
         + flags.findFirst().map(MatchResult::group).orElse("one of them");
   }
 
-  private static List<Port> probe(List<Listener> listeners, Duration timeout, MoveFindings findings) {
+  private static List<Port> probe(
+      List<Listener> listeners, Duration timeout, MoveFindings findings) {
     var ports = new ArrayList<Port>();
     for (Listener listener : listeners) {
       try {

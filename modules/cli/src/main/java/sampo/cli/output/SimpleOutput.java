@@ -27,10 +27,6 @@ public record SimpleOutput(PrintStream out, boolean hex) implements Output {
 
   private static final List<String> UNITS = List.of("B", "kB", "MB", "GB", "TB", "PB");
 
-  public SimpleOutput(PrintStream out) {
-    this(out, false);
-  }
-
   @Override
   public void put(PutResponse response) {
     out.println("OK");

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// The terminal of a command that reacts to single keys. `stty` switches it, and back at the end of
-/// the program, also after ctrl-C.
+/// the program, also after ctrl-C. JLine would take three times as long to open it.
 public final class Keyboard implements AutoCloseable {
 
   private static final File TERMINAL = new File("/dev/tty");

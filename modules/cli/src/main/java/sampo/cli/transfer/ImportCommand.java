@@ -17,8 +17,8 @@ import sampo.etcd.etcdserverpb.MaintenanceGrpc;
 import sampo.etcd.etcdserverpb.StatusRequest;
 import sampo.tools.client.Connection;
 import sampo.tools.client.Dial;
-import sampo.tools.copy.Copy;
 import sampo.tools.copy.ClusterEndpoints;
+import sampo.tools.copy.Copy;
 import sampo.util.text.Characters;
 
 /// `sampo import`: copies a running cluster into this one.

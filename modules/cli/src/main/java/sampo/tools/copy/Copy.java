@@ -93,7 +93,8 @@ public final class Copy implements AutoCloseable {
   ///
   /// @param merges whether the target may have other keys, leases, users and roles
   /// @throws CopyFailed if the target has some, and may not; or if both are the same cluster
-  public static Copy begin(ClusterEndpoints from, ClusterEndpoints to, boolean merges, Listener listener) {
+  public static Copy begin(
+      ClusterEndpoints from, ClusterEndpoints to, boolean merges, Listener listener) {
     var source = new ClusterClient("the source", from);
     var target = new ClusterClient("the target", to);
     try {

@@ -23,34 +23,4 @@ public record InitRequest(
     @Nullable Path caCertificate,
     @Nullable Path caKey,
     @Nullable CaStep caStep,
-    @Nullable Path rootPassword) {
-
-  /// A request that changes neither the CA nor the root password. The tests of 0.5.0 call this.
-  public InitRequest(
-      Path directory,
-      List<Machine> machines,
-      @Nullable String name,
-      @Nullable String backups,
-      Map<String, String> variables,
-      List<String> users,
-      List<String> passwordClients,
-      boolean renew,
-      Duration validity,
-      @Nullable Path caCertificate,
-      @Nullable Path caKey) {
-    this(
-        directory,
-        machines,
-        name,
-        backups,
-        variables,
-        users,
-        passwordClients,
-        renew,
-        validity,
-        caCertificate,
-        caKey,
-        null,
-        null);
-  }
-}
+    @Nullable Path rootPassword) {}

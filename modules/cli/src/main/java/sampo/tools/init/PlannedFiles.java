@@ -158,7 +158,7 @@ final class PlannedFiles {
     }
   }
 
-  /// A text in `src/main/resources/init`.
+  /// A text in `modules/cli/src/main/resources/init`.
   static String template(String name) throws IOException {
     try (var in = Objects.requireNonNull(PlannedFiles.class.getResourceAsStream("/init/" + name))) {
       return new String(in.readAllBytes(), UTF_8);

@@ -1,13 +1,16 @@
 package sampo.tools.probe;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import sampo.tools.verify.leases.LeaseHistory;
 import sampo.tools.verify.watches.EventHistory;
 import sampo.tools.verify.watches.EventHistoryChecker;
 import sampo.tools.verify.watches.StreamTranscript;
 
 /// Adds clients and their checks to one run of a [Probe]. Tests use it for clients that must not
-/// run on a cluster in production, such as those that compact or change permissions.
+/// run on a cluster in production, such as those that compact or change permissions. Without it,
+/// they would test a copy of the checks that `sampo verify` ships.
 interface Extension {
 
   Extension NONE = new Extension() {};
@@ -21,6 +24,7 @@ interface Extension {
       Endpoints endpoints,
       Recorder recorder,
       ReceivedEvents receivedEvents,
+      Collection<LeaseHistory> leases,
       BooleanSupplier isStopped) {}
 
   /// Returns the clients to run, each in its own thread. It is called once, before other methods.

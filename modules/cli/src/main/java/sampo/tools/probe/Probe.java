@@ -104,11 +104,6 @@ public final class Probe implements AutoCloseable {
     endpoints.replace(old, by);
   }
 
-  /// Returns the number of leases that were renewed, then expired, and deleted their keys.
-  long expiries() {
-    return sideClients.expiries();
-  }
-
   /// Stops the clients and waits for all leases to end. Then it puts one more key, reads all keys
   /// from every member, and waits until every watcher has received this last event.
   public void stop() throws InterruptedException {

@@ -181,7 +181,7 @@ final class SideChecker {
         List.copyOf(violations));
   }
 
-  private static boolean isCompacted(StreamTranscript transcript) {
+  static boolean isCompacted(StreamTranscript transcript) {
     return transcript
         .received()
         .anyMatch(received -> received.response().getCompactRevision() != 0);

@@ -6,17 +6,13 @@ import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Collectors;
 import sampo.etcd.etcdserverpb.RangeResponse;
-import sampo.etcd.mvccpb.Event;
 import sampo.tools.verify.leases.LeaseHistory;
-import sampo.tools.verify.leases.LeaseOperation;
 
 /// The clients that run beside the clients of the shared keys: watchers, lease clients, and those
 /// of an [Extension].
@@ -58,7 +54,8 @@ final class SideClients implements AutoCloseable {
           new LeaseClient(i, plan, longestLeaseUse, endpoints, recorder, leases, () -> isStopped));
     }
     var context =
-        new Extension.Context(plan, before, endpoints, recorder, receivedEvents, () -> isStopped);
+        new Extension.Context(
+            plan, before, endpoints, recorder, receivedEvents, leases, () -> isStopped);
     extension.clients(context).forEach(others::execute);
   }
 
@@ -69,21 +66,6 @@ final class SideClients implements AutoCloseable {
   /// Returns the history of each lease; complete after [#stopOthers].
   List<LeaseHistory> leases() {
     return List.copyOf(leases);
-  }
-
-  /// Returns the number of leases that were renewed, then expired, and deleted their keys.
-  long expiries() {
-    Set<Long> ended =
-        receivedEvents
-            .distinctEvents()
-            .filter(event -> event.getType() == Event.EventType.DELETE)
-            .map(event -> event.getPrevKv().getLease())
-            .collect(Collectors.toSet());
-    return leases.stream()
-        .filter(lease -> ended.contains(lease.id()))
-        .filter(lease -> lease.operations(LeaseOperation.Revoked.class).findAny().isEmpty())
-        .filter(lease -> lease.operations(LeaseOperation.Confirmed.class).count() > 1)
-        .count();
   }
 
   /// Stops all clients except the watchers, and waits until all leases should have ended.

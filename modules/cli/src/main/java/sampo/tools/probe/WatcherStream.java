@@ -37,7 +37,6 @@ final class WatcherStream implements ClientResponseObserver<WatchRequest, WatchR
   private long lastReceived;
   private boolean closed;
   private boolean compacted;
-  private boolean anyCompacted;
 
   private WatcherStream(String who, long next, ReceivedEvents receivedEvents, LongSupplier clock) {
     this.who = who;
@@ -68,12 +67,6 @@ final class WatcherStream implements ClientResponseObserver<WatchRequest, WatchR
 
   synchronized void create(WatchCreateRequest request) {
     send(WatchRequest.newBuilder().setCreateRequest(request).build());
-  }
-
-  /// Creates a watcher at a member that is known to have compacted everything before a revision.
-  synchronized void createAfter(long compacted, WatchCreateRequest request) {
-    lines.add(new StreamTranscript.Compacted(compacted));
-    create(request);
   }
 
   /// Cancels the second watcher, if there is one, and creates another one after the response.
@@ -110,7 +103,6 @@ final class WatcherStream implements ClientResponseObserver<WatchRequest, WatchR
     lines.add(new StreamTranscript.Received(lastReceived, receivedEvents.share(response)));
     long id = response.getWatchId();
     long revision = response.getHeader().getRevision();
-    anyCompacted |= response.getCompactRevision() != 0;
     if (response.getCreated() && response.getCanceled()) {
       closed |= followed == UNKNOWN;
     } else if (response.getCreated()) {
@@ -174,11 +166,6 @@ final class WatcherStream implements ClientResponseObserver<WatchRequest, WatchR
     return compacted;
   }
 
-  /// Returns whether a compaction canceled any watcher of the stream.
-  synchronized boolean isAnyCompacted() {
-    return anyCompacted;
-  }
-
   /// Returns the revision at which the followed watcher would resume; 0 if it was never created.
   synchronized long next() {
     return next;
@@ -189,12 +176,17 @@ final class WatcherStream implements ClientResponseObserver<WatchRequest, WatchR
     return lastReceived;
   }
 
+  /// Returns what has been sent and received so far.
+  synchronized StreamTranscript transcript() {
+    return new StreamTranscript(who, List.copyOf(lines));
+  }
+
   /// Closes the stream and returns its transcript.
   synchronized StreamTranscript close() {
     closed = true;
     if (requests != null) {
       requests.cancel("the client goes away", null);
     }
-    return new StreamTranscript(who, lines);
+    return transcript();
   }
 }

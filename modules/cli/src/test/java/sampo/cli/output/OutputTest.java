@@ -160,7 +160,7 @@ final class OutputTest {
 
   private static String simple(Consumer<Output> use) {
     var bytes = new ByteArrayOutputStream();
-    use.accept(new SimpleOutput(new PrintStream(bytes, true, UTF_8)));
+    use.accept(new SimpleOutput(new PrintStream(bytes, true, UTF_8), false));
     return bytes.toString(UTF_8);
   }
 

@@ -66,8 +66,10 @@ final class SystemdNoticeTest {
       var notice = SystemdNotice.of(Map.of("NOTIFY_SOCKET", named));
       notice.send(SystemdNotice.READY);
       notice.send(SystemdNotice.STOPPING);
-      assertThat(heard.poll(AwaitTimeout.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isEqualTo("READY=1");
-      assertThat(heard.poll(AwaitTimeout.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isEqualTo("STOPPING=1");
+      assertThat(heard.poll(AwaitTimeout.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+          .isEqualTo("READY=1");
+      assertThat(heard.poll(AwaitTimeout.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+          .isEqualTo("STOPPING=1");
     } finally {
       systemd.channel().close();
       loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);

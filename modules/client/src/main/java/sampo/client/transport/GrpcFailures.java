@@ -5,7 +5,7 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
-import sampo.client.transport.MemberConnection.Outlook;
+import sampo.client.transport.MemberConnection.Permanence;
 import sampo.client.transport.MemberConnection.Unreachable;
 import sampo.net.GrpcErrors;
 import sampo.tls.HandshakeFailure;
@@ -18,22 +18,23 @@ final class GrpcFailures {
   static Unreachable explain(Throwable failure, Duration timeout) {
     var causes = Stream.iterate(failure, cause -> cause != null, Throwable::getCause).toList();
     if (has(causes.stream(), UnknownHostException.class)) {
-      return new Unreachable("has an unknown host", Outlook.PASSING);
+      return new Unreachable("has an unknown host", Permanence.TRANSIENT);
     }
     if (has(causes.stream(), ConnectException.class)) {
       return new Unreachable(
-          "refuses connections: no member listens at this port", Outlook.PASSING);
+          "refuses connections: no member listens at this port", Permanence.TRANSIENT);
     }
     if (HandshakeFailure.of(failure) == HandshakeFailure.PLAINTEXT) {
-      return new Unreachable("has no TLS: begin its URL with http://", Outlook.LASTING);
+      return new Unreachable("has no TLS: begin its URL with http://", Permanence.PERMANENT);
     }
     if (causes.stream().anyMatch(GrpcErrors::isTlsInsteadOfHttp2)) {
-      return new Unreachable("has TLS: begin its URL with https://", Outlook.LASTING);
+      return new Unreachable("has TLS: begin its URL with https://", Permanence.PERMANENT);
     }
     return causes.stream()
         .filter(cause -> cause instanceof SSLException)
         .reduce((outer, inner) -> inner)
-        .map(refused -> new Unreachable("refuses TLS: " + refused.getMessage(), Outlook.LASTING))
+        .map(refused ->
+            new Unreachable("refuses TLS: " + refused.getMessage(), Permanence.PERMANENT))
         .orElseGet(() -> new Unreachable("did not answer within " + timeout.toMillis() + " ms"));
   }
 

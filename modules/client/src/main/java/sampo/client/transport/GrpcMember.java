@@ -120,7 +120,7 @@ public final class GrpcMember
   private MemberConnection.State stateOf(AskProtocol.Answer answer) {
     if (answer instanceof AskProtocol.Failed failed) {
       return new MemberConnection.Unreachable(
-          "is not that of etcd: " + failed.reason(), MemberConnection.Outlook.LASTING);
+          "is not that of etcd: " + failed.reason(), MemberConnection.Permanence.PERMANENT);
     }
     boolean isLeaderless =
         answer instanceof AskProtocol.Done done

@@ -98,22 +98,22 @@ public final class MemberConnection {
   /// @param answeredNanos the time of its last answer, in [Time#nanoTime] units
   record Reachable(Server server, long answeredNanos) implements State {}
 
-  /// The prospects of a member that is not reachable.
-  public enum Outlook {
-    /// Nothing.
+  /// Whether the cause for which a member is not reachable can go away.
+  public enum Permanence {
+    /// The failure does not tell.
     UNKNOWN,
-    /// It may pass without a change of the settings, for example when the member starts.
-    PASSING,
-    /// Only other settings can help.
-    LASTING
+    /// It may go away without a change of the settings, for example when the member starts.
+    TRANSIENT,
+    /// It stays until the settings change.
+    PERMANENT
   }
 
   /// The member was not reachable at the last attempt.
   ///
   /// @param why one line for the user
-  public record Unreachable(String why, Outlook outlook) implements State {
+  public record Unreachable(String why, Permanence permanence) implements State {
     Unreachable(String why) {
-      this(why, Outlook.UNKNOWN);
+      this(why, Permanence.UNKNOWN);
     }
   }
 
@@ -149,12 +149,12 @@ public final class MemberConnection {
     return state.get() instanceof Reachable;
   }
 
-  /// The prospects of the member, if it is not reachable. A member that has ever been reachable may
-  /// be again.
-  Outlook outlook() {
+  /// The permanence of the failure, if the member is not reachable. A member that has ever been
+  /// reachable may be again.
+  Permanence permanence() {
     return state.get() instanceof Unreachable known && !wasReachable
-        ? known.outlook()
-        : Outlook.UNKNOWN;
+        ? known.permanence()
+        : Permanence.UNKNOWN;
   }
 
   /// Whether none of the members can be reached without other settings. If the reasons may pass,
@@ -163,8 +163,9 @@ public final class MemberConnection {
   /// @param isOver whether that time is over
   public static boolean areHopeless(Collection<MemberConnection> members, boolean isOver) {
     return members.stream()
-        .map(MemberConnection::outlook)
-        .allMatch(outlook -> outlook == Outlook.LASTING || (isOver && outlook == Outlook.PASSING));
+        .map(MemberConnection::permanence)
+        .allMatch(permanence ->
+            permanence == Permanence.PERMANENT || (isOver && permanence == Permanence.TRANSIENT));
   }
 
   /// Checks whether the member is reachable, unless it has answered something recently.

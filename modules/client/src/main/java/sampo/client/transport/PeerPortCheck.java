@@ -23,7 +23,7 @@ import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
 import org.apache.pekko.actor.Address;
-import sampo.client.transport.MemberConnection.Outlook;
+import sampo.client.transport.MemberConnection.Permanence;
 import sampo.client.transport.MemberConnection.Unreachable;
 import sampo.remoting.PortProbe;
 
@@ -94,7 +94,8 @@ final class PeerPortCheck {
         socket.getOutputStream().write(PortProbe.bytes());
         int first = read(socket.getInputStream());
         if (first == 'H') {
-          return lasting("is a client port: wanted is the peer port, which is 2380 by default");
+          return permanentFailure(
+              "is a client port: wanted is the peer port, which is 2380 by default");
         }
         if (first != ALERT && !isThorough) {
           return Optional.empty();
@@ -102,9 +103,9 @@ final class PeerPortCheck {
         return first == ALERT || hasTls(host) ? withTls(host) : withoutTls();
       }
     } catch (UnknownHostException unknown) {
-      return passing("has an unknown host");
+      return transientFailure("has an unknown host");
     } catch (ConnectException refused) {
-      return passing("refuses connections: no member listens at this port");
+      return transientFailure("refuses connections: no member listens at this port");
     } catch (SocketTimeoutException silent) {
       // A member that hangs, or another program that needs its time. Remoting must not try it.
       return Optional.of(new Unreachable("did not answer within " + timeoutMillis + " ms"));
@@ -146,12 +147,12 @@ final class PeerPortCheck {
     }
   }
 
-  private static Optional<Unreachable> lasting(String why) {
-    return Optional.of(new Unreachable(why, Outlook.LASTING));
+  private static Optional<Unreachable> permanentFailure(String why) {
+    return Optional.of(new Unreachable(why, Permanence.PERMANENT));
   }
 
-  private static Optional<Unreachable> passing(String why) {
-    return Optional.of(new Unreachable(why, Outlook.PASSING));
+  private static Optional<Unreachable> transientFailure(String why) {
+    return Optional.of(new Unreachable(why, Permanence.TRANSIENT));
   }
 
   private boolean hasTls() {
@@ -161,14 +162,14 @@ final class PeerPortCheck {
   private Optional<Unreachable> withoutTls() {
     return !hasTls()
         ? Optional.empty()
-        : lasting(
+        : permanentFailure(
             "has no TLS, but this application has: the members share no secret"
                 + " (sampo.client.peer-secret-file)");
   }
 
   private Optional<Unreachable> withTls(InetAddress host) throws IOException {
     if (!hasTls()) {
-      return lasting(
+      return permanentFailure(
           "has TLS, and this application has none: set sampo.client.peer-secret-file to the secret"
               + " of the members, and create the actor system with SampoClient.config()");
     }
@@ -180,7 +181,7 @@ final class PeerPortCheck {
       shakeHands(socket, tls.clientEngine(host(), port()));
       return Optional.empty();
     } catch (SSLException refused) {
-      return lasting(
+      return permanentFailure(
           "has another secret than this application (sampo.client.peer-secret-file): "
               + refused.getMessage());
     }

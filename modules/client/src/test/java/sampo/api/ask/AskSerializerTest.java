@@ -53,7 +53,7 @@ final class AskSerializerTest {
         new AskProtocol.Ask(AskProtocol.Kind.RANGE, PAYLOAD, ASKER),
         new AskProtocol.Ask(AskProtocol.Kind.RANGE, PAYLOAD, ASKER, "token"),
         new AskProtocol.Ask(
-            AskProtocol.Kind.PUT, PAYLOAD, ASKER, "token", new WriteId(-2, 300, 299)),
+            AskProtocol.Kind.PUT, PAYLOAD, ASKER, "token", new WriteId(-2, 300, 299, List.of())),
         new AskProtocol.Ask(
             AskProtocol.Kind.PUT,
             PAYLOAD,

@@ -17,11 +17,11 @@ import sampo.etcd.etcdserverpb.AlarmType;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RequestOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
+import sampo.fixture.Defaults;
 import sampo.raft.proposal.ProposalKind;
 import sampo.raft.proposal.wire.Proposal;
 import sampo.raft.proposal.wire.Proposal.RequestCase;
 import sampo.state.mvcc.Store;
-import sampo.state.mvcc.StoreLimits;
 import sampo.storage.MemoryBackend;
 
 /// The proposals that each alarm forbids.
@@ -45,7 +45,7 @@ final class AlarmMachineTest {
 
   private static AlarmMachine withAlarm(AlarmType type) {
     var alarms = new AlarmMachine();
-    var batch = Store.open(new MemoryBackend(), StoreLimits.defaults()).begin();
+    var batch = Store.open(new MemoryBackend(), Defaults.storeLimits()).begin();
     var activate = AlarmRequest.newBuilder().setAction(AlarmAction.ACTIVATE).setAlarm(type);
     alarms.applyClientRequest(batch, activate.build());
     return alarms;
@@ -101,7 +101,7 @@ final class AlarmMachineTest {
   @Test
   void theAlarmOfAMemberThatHasStoppedBecauseOfDamageForbidsNothing() {
     var alarms = new AlarmMachine();
-    var batch = Store.open(new MemoryBackend(), StoreLimits.defaults()).begin();
+    var batch = Store.open(new MemoryBackend(), Defaults.storeLimits()).begin();
     var alarm = AlarmRequest.newBuilder().setMemberID(7).setAlarm(AlarmType.CORRUPT);
     alarms.applyDamagedMember(batch, alarm.setAction(AlarmAction.ACTIVATE).build());
     assertThat(alarms.raised()).hasSize(1);
@@ -119,7 +119,7 @@ final class AlarmMachineTest {
   @Test
   void clientsCanRaiseABoundedNumberOfAlarms() {
     var alarms = new AlarmMachine();
-    var batch = Store.open(new MemoryBackend(), StoreLimits.defaults()).begin();
+    var batch = Store.open(new MemoryBackend(), Defaults.storeLimits()).begin();
     for (long member = 1; member <= 1000; member++) {
       assertThat(alarms.applyClientRequest(batch, noSpaceAt(member)).getAlarmsCount()).isOne();
     }

@@ -31,13 +31,13 @@ import sampo.etcd.etcdserverpb.RangeRequest.SortOrder;
 import sampo.etcd.etcdserverpb.RangeRequest.SortTarget;
 import sampo.etcd.etcdserverpb.RequestOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
+import sampo.fixture.Defaults;
 import sampo.raft.proposal.ProposalGate;
 import sampo.raft.proposal.wire.Proposal;
 import sampo.state.auth.AuthStore;
 import sampo.state.lease.LeaseListener;
 import sampo.state.lease.LeaseTable;
 import sampo.state.mvcc.Store;
-import sampo.state.mvcc.StoreLimits;
 import sampo.storage.MemoryBackend;
 
 /// No request holds up the applier for long, or needs much memory, however small it is: the other
@@ -64,7 +64,7 @@ final class ApplyCostTest {
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
   private static final LeaseTable LEASES = new LeaseTable(LeaseListener.NONE);
   private static final Store STORE =
-      Store.open(new MemoryBackend(), StoreLimits.defaults(), LEASES);
+      Store.open(new MemoryBackend(), Defaults.storeLimits(), LEASES);
   private static final StateMachine MACHINE =
       new StateMachine(
           LEASES,

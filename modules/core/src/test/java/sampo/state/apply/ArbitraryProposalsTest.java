@@ -9,13 +9,13 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import sampo.etcd.EtcdException;
+import sampo.fixture.Defaults;
 import sampo.raft.proposal.ProposalGate;
 import sampo.raft.proposal.wire.Proposal;
 import sampo.state.auth.AuthStore;
 import sampo.state.lease.LeaseListener;
 import sampo.state.lease.LeaseTable;
 import sampo.state.mvcc.Store;
-import sampo.state.mvcc.StoreLimits;
 import sampo.storage.MemoryBackend;
 
 /// Every proposal that passes the gate can be applied: it takes effect, or is refused with an error
@@ -34,7 +34,7 @@ final class ArbitraryProposalsTest {
   /// The replicated state of a new cluster.
   private static final class State {
     private final LeaseTable leases = new LeaseTable(LeaseListener.NONE);
-    private final Store store = Store.open(new MemoryBackend(), StoreLimits.defaults(), leases);
+    private final Store store = Store.open(new MemoryBackend(), Defaults.storeLimits(), leases);
     private final StateMachine machine =
         new StateMachine(
             leases,

@@ -21,13 +21,13 @@ import sampo.etcd.etcdserverpb.AuthUserAddRequest;
 import sampo.etcd.etcdserverpb.LeaseGrantRequest;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.fixture.Allocations;
+import sampo.fixture.Defaults;
 import sampo.raft.proposal.wire.Proposal;
 import sampo.state.auth.AuthState;
 import sampo.state.auth.AuthStore;
 import sampo.state.lease.LeaseListener;
 import sampo.state.lease.LeaseTable;
 import sampo.state.mvcc.Store;
-import sampo.state.mvcc.StoreLimits;
 import sampo.storage.MemoryBackend;
 
 /// Proposals are checked by the users and roles of the entries before them, and not only by those
@@ -37,7 +37,7 @@ final class AuthMachineTest {
   private static final long REVISION = 5;
 
   private final LeaseTable leases = new LeaseTable(LeaseListener.NONE);
-  private final Store store = Store.open(new MemoryBackend(), StoreLimits.defaults(), leases);
+  private final Store store = Store.open(new MemoryBackend(), Defaults.storeLimits(), leases);
   private final AuthStore auth = AuthStore.fresh();
   private final StateMachine machine =
       new StateMachine(

@@ -12,9 +12,9 @@ import org.junit.jupiter.api.Test;
 import sampo.etcd.EtcdException;
 import sampo.etcd.etcdserverpb.AlarmMember;
 import sampo.etcd.etcdserverpb.AlarmRequest;
+import sampo.fixture.Defaults;
 import sampo.raft.Entry;
 import sampo.raft.MemberId;
-import sampo.raft.Membership;
 import sampo.raft.proposal.ProposalGate;
 import sampo.raft.proposal.wire.Proposal;
 import sampo.state.auth.AuthStore;
@@ -22,7 +22,6 @@ import sampo.state.lease.LeaseListener;
 import sampo.state.lease.LeaseTable;
 import sampo.state.mvcc.Batch;
 import sampo.state.mvcc.Store;
-import sampo.state.mvcc.StoreLimits;
 import sampo.storage.MemoryBackend;
 
 /// Members that apply the same random proposals have the same state in memory, whatever else
@@ -43,7 +42,7 @@ final class ReplicatedStateTest {
 
     Member(MemoryBackend disk) {
       this.disk = disk;
-      store = Store.open(disk, StoreLimits.defaults(), leases);
+      store = Store.open(disk, Defaults.storeLimits(), leases);
       leases.restore(store);
       alarms = AlarmMachine.of(store.rows(AlarmMachine.TABLE));
       members = MemberTable.of(store.rows(MemberTable.TABLE));
@@ -77,7 +76,7 @@ final class ReplicatedStateTest {
           alarms.foundByMembers(),
           auth.state().enabled(),
           auth.state().revision(),
-          members.list(Membership.of(List.of(new MemberId(1), new MemberId(2)))));
+          members.list(Defaults.membership(List.of(new MemberId(1), new MemberId(2)))));
     }
   }
 

@@ -15,13 +15,13 @@ import sampo.etcd.EtcdError;
 import sampo.etcd.EtcdException;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.PutResponse;
+import sampo.fixture.Defaults;
 import sampo.raft.proposal.wire.Proposal;
 import sampo.raft.proposal.wire.RegisterWriter;
 import sampo.raft.proposal.wire.WriteId;
 import sampo.state.lease.LeaseListener;
 import sampo.state.lease.LeaseTable;
 import sampo.state.mvcc.Store;
-import sampo.state.mvcc.StoreLimits;
 import sampo.storage.MemoryBackend;
 
 final class WriterTableTest {
@@ -29,7 +29,7 @@ final class WriterTableTest {
   private static final long WRITER = 7;
 
   private final Store store =
-      Store.open(new MemoryBackend(), StoreLimits.defaults(), new LeaseTable(LeaseListener.NONE));
+      Store.open(new MemoryBackend(), Defaults.storeLimits(), new LeaseTable(LeaseListener.NONE));
   private WriterTable table = WriterTable.of(store);
   private long index;
   private boolean responds = true;

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import sampo.fixture.Defaults;
 import sampo.raft.proposal.wire.LeaseCheckpoint;
 import sampo.raft.proposal.wire.LeaseGrantId;
 import sampo.state.mvcc.Batch;
 import sampo.state.mvcc.Store;
-import sampo.state.mvcc.StoreLimits;
 import sampo.storage.MemoryBackend;
 
 /// The deadlines of leases on a leader, in virtual time.
@@ -19,7 +19,7 @@ final class DeadlinesTest {
   private static final LeaseTimes TIMES = new LeaseTimes(ELECTION, Duration.ofMinutes(5), 3);
 
   private final LeaseTable table = new LeaseTable(LeaseListener.NONE);
-  private final Store store = Store.open(new MemoryBackend(), StoreLimits.defaults(), table);
+  private final Store store = Store.open(new MemoryBackend(), Defaults.storeLimits(), table);
   private long index;
   private long now = Long.MAX_VALUE - 5;
   private Deadlines deadlines = new Deadlines(table, TIMES, LeaseListener.NONE, now);

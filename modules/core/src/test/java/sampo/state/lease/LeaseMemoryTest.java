@@ -12,6 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import sampo.etcd.etcdserverpb.CompactionRequest;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.fixture.Allocations;
+import sampo.fixture.Defaults;
 import sampo.memory.HeapNeed;
 import sampo.memory.IndexTooLarge;
 import sampo.state.mvcc.Batch;
@@ -22,11 +23,11 @@ import sampo.storage.MemoryBackend;
 /// The memory of many leases and of their keys: at startup, on a leader, and at their end.
 final class LeaseMemoryTest {
 
-  private static final LeaseTimes TIMES = LeaseTimes.defaults(Duration.ofSeconds(1));
+  private static final LeaseTimes TIMES = Defaults.leaseTimes(Duration.ofSeconds(1));
 
   private final MemoryBackend backend = new MemoryBackend();
   private final LeaseTable table = new LeaseTable(LeaseListener.NONE);
-  private final Store store = Store.open(backend, StoreLimits.defaults(), table);
+  private final Store store = Store.open(backend, Defaults.storeLimits(), table);
 
   private void apply(Consumer<Batch> change) {
     Batch batch = store.begin();

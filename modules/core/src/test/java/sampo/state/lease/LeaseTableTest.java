@@ -21,11 +21,11 @@ import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.RangeResponse;
 import sampo.etcd.etcdserverpb.RequestOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
+import sampo.fixture.Defaults;
 import sampo.raft.proposal.wire.LeaseCheckpoint;
 import sampo.raft.proposal.wire.LeaseGrantId;
 import sampo.state.mvcc.Batch;
 import sampo.state.mvcc.Store;
-import sampo.state.mvcc.StoreLimits;
 import sampo.storage.MemoryBackend;
 
 /// The replicated leases and their keys.
@@ -38,7 +38,7 @@ final class LeaseTableTest {
 
   private Store open() {
     table = new LeaseTable(LeaseListener.NONE);
-    var opened = Store.open(backend, StoreLimits.defaults(), table);
+    var opened = Store.open(backend, Defaults.storeLimits(), table);
     table.restore(opened);
     return opened;
   }

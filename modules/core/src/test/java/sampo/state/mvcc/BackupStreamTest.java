@@ -8,6 +8,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
+import sampo.fixture.Defaults;
 import sampo.storage.MemoryBackend;
 
 /// A member that receives the whole store of another one has the same store afterwards.
@@ -38,7 +39,7 @@ class BackupStreamTest {
   }
 
   private static Store open(MemoryBackend backend) {
-    return Store.open(backend, StoreLimits.defaults());
+    return Store.open(backend, Defaults.storeLimits());
   }
 
   @Test

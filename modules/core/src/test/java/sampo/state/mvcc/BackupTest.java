@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import sampo.etcd.EtcdError;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
+import sampo.fixture.Defaults;
 import sampo.storage.BackendException;
 import sampo.storage.MemoryBackend;
 import sampo.storage.NativeLevelDb;
@@ -93,7 +94,7 @@ class BackupTest {
     random.removeCompacted();
     var restored = new MemoryBackend();
     backup(file(bytes(source))).restore(restored, 0, Set.of());
-    var store = Store.open(restored, StoreLimits.defaults());
+    var store = Store.open(restored, Defaults.storeLimits());
     assertThat(store.view().revision()).isEqualTo(then.revision());
     assertThat(store.view().compactRevision()).isEqualTo(100);
     assertThat(store.view().hash(0).hash()).isNotEqualTo(random.store().view().hash(0).hash());
@@ -106,7 +107,7 @@ class BackupTest {
   void aRestoredStoreIsTheFirstEntryOfANewLogAndHasNoOldMembers() throws IOException {
     var restored = new MemoryBackend();
     backup(file(bytes(ReleasedBackup.of(store().store())))).restore(restored, 0, Set.of("members"));
-    var store = Store.open(restored, StoreLimits.defaults());
+    var store = Store.open(restored, Defaults.storeLimits());
     assertThat(store.installedAt()).isEqualTo(new Store.Installed(1, 0));
     assertThat(store.isAsInstalled()).isTrue();
     assertThat(store.rows("members")).isEmpty();
@@ -121,7 +122,7 @@ class BackupTest {
     long revision = random.store().view().revision();
     var restored = new MemoryBackend();
     backup(file(bytes(ReleasedBackup.of(random.store())))).restore(restored, 1000, Set.of());
-    var store = Store.open(restored, StoreLimits.defaults());
+    var store = Store.open(restored, Defaults.storeLimits());
     assertThat(store.view().revision()).isEqualTo(revision + 1000);
     assertThatThrownBy(() -> store.view().range(ALL.toBuilder().setRevision(revision).build()))
         .hasMessage(EtcdError.COMPACTED.text());
@@ -132,7 +133,7 @@ class BackupTest {
     batch.commit(1, 1);
     assertThat(store.view().revision()).isEqualTo(revision + 1001);
     while (store.compactSlice(10)) {}
-    assertThat(Store.open(restored, StoreLimits.defaults()).view().range(ALL))
+    assertThat(Store.open(restored, Defaults.storeLimits()).view().range(ALL))
         .isEqualTo(store.view().range(ALL));
   }
 
@@ -162,7 +163,7 @@ class BackupTest {
   @Test
   void isConsistentOnLevelDbDuringWrites() throws IOException {
     try (var backend = NativeLevelDb.open(folder.resolve("db"))) {
-      var store = Store.open(backend, StoreLimits.defaults());
+      var store = Store.open(backend, Defaults.storeLimits());
       fill(store, 0, 300);
       var source = ReleasedBackup.of(store);
       byte[] first = source.next();
@@ -188,7 +189,7 @@ class BackupTest {
   @Test
   void closingTheDatabaseFailsAnOpenBackup() {
     var backend = NativeLevelDb.open(folder.resolve("db"));
-    var store = Store.open(backend, StoreLimits.defaults());
+    var store = Store.open(backend, Defaults.storeLimits());
     fill(store, 0, 300);
     var source = ReleasedBackup.of(store);
     source.next();

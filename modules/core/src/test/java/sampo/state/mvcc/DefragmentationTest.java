@@ -6,6 +6,7 @@ import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import sampo.fixture.Defaults;
 import sampo.storage.Backend;
 import sampo.storage.MemoryBackend;
 
@@ -17,7 +18,7 @@ final class DefragmentationTest {
   private record Range(long from, long to) {}
 
   private final List<Range> ranges = new ArrayList<>();
-  private final Store store = Store.open(recording(), StoreLimits.defaults());
+  private final Store store = Store.open(recording(), Defaults.storeLimits());
 
   /// A backend in memory that notes the ranges to compact. Its files seem to have 1 MiB for each
   /// revision after DENSE, and nothing before it.

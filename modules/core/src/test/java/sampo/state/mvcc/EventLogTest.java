@@ -11,6 +11,7 @@ import sampo.etcd.etcdserverpb.DeleteRangeRequest;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.etcd.mvccpb.Event;
+import sampo.fixture.Defaults;
 import sampo.storage.MemoryBackend;
 
 /// The events of a store are the same in memory and on disk.
@@ -167,7 +168,7 @@ final class EventLogTest {
 
   @Test
   void aListenerThatFailsDoesNotFailTheWrite() {
-    Store store = Store.open(new MemoryBackend(), StoreLimits.defaults());
+    Store store = Store.open(new MemoryBackend(), Defaults.storeLimits());
     var _ =
         store
             .events()

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import sampo.fixture.Allocations;
+import sampo.fixture.Defaults;
 import sampo.memory.IndexTooLarge;
 
 /// A startup needs no memory for revisions that are compacted.
@@ -68,7 +69,7 @@ final class FullIndexStartupTest {
     random.compact(random.store().view().revision());
     random.removeCompacted();
     Runnable open =
-        () -> Store.open(random.backend, StoreLimits.defaults(), LeaseCheck.NONE, checkpoint);
+        () -> Store.open(random.backend, Defaults.storeLimits(), LeaseCheck.NONE, checkpoint);
     open.run();
     // The buffers of the file take 1 MiB.
     assertThat(Allocations.of(open)).isLessThan(3 << 19);

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import sampo.etcd.etcdserverpb.CompactionRequest;
 import sampo.etcd.etcdserverpb.DeleteRangeRequest;
 import sampo.etcd.etcdserverpb.PutRequest;
+import sampo.fixture.Defaults;
 import sampo.storage.MemoryBackend;
 
 /// Unusual compactions, after which members with equal data must still report equal hashes. A
@@ -17,7 +18,7 @@ final class HashAfterCompactionTest {
   private static final ByteString KEY = ByteString.copyFromUtf8("k");
 
   private final MemoryBackend rows = new MemoryBackend();
-  private final Store store = Store.open(rows, StoreLimits.defaults());
+  private final Store store = Store.open(rows, Defaults.storeLimits());
 
   private static void apply(Store store, Consumer<Batch> proposal) {
     var batch = store.begin();
@@ -36,7 +37,7 @@ final class HashAfterCompactionTest {
   }
 
   private KeyHash hashAfterRestart() {
-    return Store.open(rows, StoreLimits.defaults()).view().hash(0);
+    return Store.open(rows, Defaults.storeLimits()).view().hash(0);
   }
 
   @Test
@@ -70,7 +71,7 @@ final class HashAfterCompactionTest {
 
   @Test
   void theHashCoversTheValueAtTheCompactRevisionAlthoughItWasReplacedLater() {
-    var other = Store.open(new MemoryBackend(), StoreLimits.defaults());
+    var other = Store.open(new MemoryBackend(), Defaults.storeLimits());
     put(store, "one");
     put(other, "two");
     for (var each : new Store[] {store, other}) {

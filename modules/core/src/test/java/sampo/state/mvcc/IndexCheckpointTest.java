@@ -23,6 +23,7 @@ import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.RangeResponse;
 import sampo.etcd.etcdserverpb.RequestOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
+import sampo.fixture.Defaults;
 import sampo.storage.MemoryBackend;
 
 /// A store that is opened with a checkpoint of its index equals one that is opened without it.
@@ -41,7 +42,7 @@ class IndexCheckpointTest {
   @BeforeEach
   void open() {
     file = folder.resolve("store-index");
-    store = Store.open(backend, StoreLimits.defaults());
+    store = Store.open(backend, Defaults.storeLimits());
   }
 
   private void write(int count) {
@@ -65,7 +66,7 @@ class IndexCheckpointTest {
 
   private Store reopened() {
     return Store.open(
-        backend, StoreLimits.defaults(), LeaseCheck.NONE, new IndexCheckpoint(file, 1));
+        backend, Defaults.storeLimits(), LeaseCheck.NONE, new IndexCheckpoint(file, 1));
   }
 
   private static RangeResponse all(Store store, long revision) {
@@ -76,7 +77,7 @@ class IndexCheckpointTest {
   }
 
   private void assertSameAsFromRows(Store opened) {
-    Store fromRows = Store.open(backend, StoreLimits.defaults());
+    Store fromRows = Store.open(backend, Defaults.storeLimits());
     long oldest = Math.max(1, fromRows.view().compactRevision());
     assertThat(opened.view().revision()).isEqualTo(fromRows.view().revision());
     for (long revision = oldest; revision <= fromRows.view().revision(); revision++) {
@@ -121,7 +122,7 @@ class IndexCheckpointTest {
 
   /// Writes a checkpoint of another store. Its keys show whether it is used.
   private void writeForeignCheckpoint(int writes) {
-    Store other = Store.open(new MemoryBackend(), StoreLimits.defaults());
+    Store other = Store.open(new MemoryBackend(), Defaults.storeLimits());
     Batch batch = other.begin();
     for (int i = 0; i < writes; i++) {
       batch.put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("foreign" + i)).build());

@@ -17,6 +17,7 @@ import sampo.etcd.etcdserverpb.DeleteRangeResponse;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RequestOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
+import sampo.fixture.Defaults;
 import sampo.storage.MemoryBackend;
 
 /// Ranges that are read after their batch must give the responses of the model, which reads at
@@ -31,7 +32,7 @@ final class LateReadsTest {
       var random = new Random(seed);
       var requests = new RandomRequests(random);
       var model = new ModelStore(RandomRequests.LEASES);
-      var store = Store.open(new MemoryBackend(), StoreLimits.defaults(), RandomRequests.LEASES);
+      var store = Store.open(new MemoryBackend(), Defaults.storeLimits(), RandomRequests.LEASES);
       var expected = new ArrayList<Object>();
       var actual = new ArrayList<Supplier<Object>>();
       for (int index = 1; index <= 10; index++) {
@@ -59,7 +60,7 @@ final class LateReadsTest {
 
   @Test
   void aCompactionInTheSameBatchDoesNotTakeTheValuesAway() {
-    var store = Store.open(new MemoryBackend(), StoreLimits.defaults());
+    var store = Store.open(new MemoryBackend(), Defaults.storeLimits());
     var batch = store.begin();
     for (int i = 0; i < 300; i++) {
       var key = ByteString.copyFromUtf8("k" + i);
@@ -86,7 +87,7 @@ final class LateReadsTest {
   @Test
   void aResponseThatMayBeRecordedIsDeferredOnlyIfItIsTooLargeForThat() {
     var random = new Random(1);
-    var store = Store.open(new MemoryBackend(), StoreLimits.defaults());
+    var store = Store.open(new MemoryBackend(), Defaults.storeLimits());
     var fill = store.begin();
     for (int i = 0; i < 600; i++) {
       byte[] key = {(byte) ('a' + i % 3), (byte) (i / 3)};
@@ -108,7 +109,7 @@ final class LateReadsTest {
   }
 
   private Supplier<Object> apply(Batch batch, Random random, Supplier<Message> proposal) {
-    batch.deferBeyond(new LateReads.Allowance(false).withKeys(random.nextInt(3) - 1));
+    batch.deferBeyond(new LateReads.Allowance(false, random.nextInt(3) - 1));
     var outcome = outcome(proposal);
     if (outcome instanceof Message outline && batch.hasLateReads()) {
       late++;

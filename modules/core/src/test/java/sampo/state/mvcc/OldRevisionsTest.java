@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import sampo.etcd.etcdserverpb.CompactionRequest;
 import sampo.etcd.etcdserverpb.DeleteRangeRequest;
 import sampo.etcd.etcdserverpb.PutRequest;
+import sampo.fixture.Defaults;
 import sampo.state.mvcc.read.Resource;
 import sampo.storage.MemoryBackend;
 
@@ -47,7 +48,7 @@ final class OldRevisionsTest {
   @Test
   void theRevisionFreesTheShareAndTheOneBeforeItDoesNot() {
     var random = new SplittableRandom(1);
-    try (var store = Store.open(new MemoryBackend(), StoreLimits.defaults())) {
+    try (var store = Store.open(new MemoryBackend(), Defaults.storeLimits())) {
       for (int round = 0; round < 200; round++) {
         for (int i = 0; i < 30; i++) {
           write(store, random);

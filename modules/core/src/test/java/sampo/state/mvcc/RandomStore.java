@@ -5,6 +5,7 @@ import java.util.SplittableRandom;
 import sampo.etcd.etcdserverpb.CompactionRequest;
 import sampo.etcd.etcdserverpb.DeleteRangeRequest;
 import sampo.etcd.etcdserverpb.PutRequest;
+import sampo.fixture.Defaults;
 import sampo.storage.MemoryBackend;
 
 /// A store with a random history of puts, deletions and compactions, which depends only on the
@@ -13,7 +14,7 @@ public final class RandomStore {
 
   final MemoryBackend backend = new MemoryBackend();
   private final SplittableRandom random;
-  private Store store = Store.open(backend, StoreLimits.defaults());
+  private Store store = Store.open(backend, Defaults.storeLimits());
   private long index;
 
   public RandomStore(long seed) {
@@ -55,6 +56,6 @@ public final class RandomStore {
   }
 
   void reopen() {
-    store = Store.open(backend, StoreLimits.defaults());
+    store = Store.open(backend, Defaults.storeLimits());
   }
 }

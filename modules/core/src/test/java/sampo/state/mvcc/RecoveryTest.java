@@ -17,6 +17,7 @@ import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.RangeResponse;
 import sampo.etcd.etcdserverpb.RequestOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
+import sampo.fixture.Defaults;
 import sampo.state.mvcc.index.KeyRevision;
 import sampo.storage.BackendException;
 import sampo.storage.MemoryBackend;
@@ -25,7 +26,7 @@ import sampo.storage.MemoryBackend;
 class RecoveryTest {
 
   private final MemoryBackend backend = new MemoryBackend();
-  private Store store = Store.open(backend, StoreLimits.defaults());
+  private Store store = Store.open(backend, Defaults.storeLimits());
 
   private void put(long index, String key, String value) {
     Batch batch = store.begin();
@@ -41,7 +42,7 @@ class RecoveryTest {
   }
 
   private void reopen() {
-    store = Store.open(backend, StoreLimits.defaults());
+    store = Store.open(backend, Defaults.storeLimits());
   }
 
   @Test
@@ -129,8 +130,8 @@ class RecoveryTest {
     Random random = new Random(seed);
     MemoryBackend expectedRows = new MemoryBackend();
     MemoryBackend crashedRows = new MemoryBackend();
-    Store expected = Store.open(expectedRows, StoreLimits.defaults());
-    Store crashed = Store.open(crashedRows, StoreLimits.defaults());
+    Store expected = Store.open(expectedRows, Defaults.storeLimits());
+    Store crashed = Store.open(crashedRows, Defaults.storeLimits());
     List<Entry> log = new ArrayList<>();
     for (int step = 0; step < 60; step++) {
       Entry entry = new Entry(random, log.size() + 1, expected.view().revision());
@@ -145,7 +146,7 @@ class RecoveryTest {
       }
       if (random.nextInt(10) == 0) {
         crashedRows.crash(_ -> random.nextBoolean());
-        crashed = Store.open(crashedRows, StoreLimits.defaults());
+        crashed = Store.open(crashedRows, Defaults.storeLimits());
         for (Entry again : log.subList((int) crashed.appliedIndex(), log.size())) {
           again.applyTo(crashed);
         }

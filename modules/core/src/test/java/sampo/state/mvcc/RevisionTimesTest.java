@@ -18,12 +18,13 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import sampo.etcd.etcdserverpb.DeleteRangeRequest;
 import sampo.etcd.etcdserverpb.PutRequest;
+import sampo.fixture.Defaults;
 import sampo.history.ClockReading;
 import sampo.history.HistoryException;
 import sampo.history.Moment;
 import sampo.history.OpenMark;
-import sampo.history.TimeMark;
 import sampo.history.RevisionFinder;
+import sampo.history.TimeMark;
 import sampo.history.WallClock;
 import sampo.storage.MemoryBackend;
 
@@ -37,7 +38,7 @@ final class RevisionTimesTest {
   private Store store = open();
 
   private Store open() {
-    return Store.open(backend, StoreLimits.defaults());
+    return Store.open(backend, Defaults.storeLimits());
   }
 
   private static void put(Batch batch, String key) {
@@ -197,11 +198,11 @@ final class RevisionTimesTest {
   void followerWhoseClockHasSteppedSinceTheLastWriteDoubtsAnAge() {
     var marks =
         List.of(new TimeMark(1, 2, 0, 0, "", 7, 0), new TimeMark(2, 3, 25_000, 25_000, "", 7, 0));
-    var timeline = RevisionFinder.of(marks, 3);
+    var finder = RevisionFinder.of(marks, 3);
     var now = new ClockReading(35_000, 8, -30_000);
-    assertThatThrownBy(() -> timeline.find(new Moment.Ago(Duration.ofSeconds(20)), now, -30_000))
+    assertThatThrownBy(() -> finder.find(new Moment.Ago(Duration.ofSeconds(20)), now, -30_000))
         .hasMessageContaining("ambiguous");
-    assertThat(timeline.find(new Moment.Ago(Duration.ofSeconds(5)), now, -30_000).revision())
+    assertThat(finder.find(new Moment.Ago(Duration.ofSeconds(5)), now, -30_000).revision())
         .isEqualTo(3);
   }
 

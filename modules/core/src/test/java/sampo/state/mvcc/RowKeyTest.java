@@ -9,6 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import sampo.etcd.etcdserverpb.DeleteRangeRequest;
 import sampo.etcd.etcdserverpb.PutRequest;
+import sampo.fixture.Defaults;
 import sampo.state.mvcc.index.KeyRevision;
 import sampo.storage.Backend;
 import sampo.storage.MemoryBackend;
@@ -27,7 +28,7 @@ class RowKeyTest {
   @Test
   void theFormatOfRowsDoesNotChange() {
     MemoryBackend backend = new MemoryBackend();
-    Store store = Store.open(backend, StoreLimits.defaults(), _ -> true);
+    Store store = Store.open(backend, Defaults.storeLimits(), _ -> true);
     Batch batch = store.begin();
     ByteString key = ByteString.copyFromUtf8("key");
     batch.put(

@@ -13,6 +13,7 @@ import sampo.etcd.etcdserverpb.WatchRequest;
 import sampo.etcd.etcdserverpb.WatchResponse;
 import sampo.etcd.mvccpb.KeyValue;
 import sampo.fairness.Flow;
+import sampo.fixture.Defaults;
 import sampo.memory.ClientMemory;
 import sampo.state.mvcc.index.KeyRevision;
 import sampo.state.watch.Hub;
@@ -29,7 +30,7 @@ final class SkippedRevisionsTest {
   private static final ByteString KEY = ByteString.copyFromUtf8("a");
 
   private final MemoryBackend rows = new MemoryBackend();
-  private final Store store = Store.open(rows, StoreLimits.defaults());
+  private final Store store = Store.open(rows, Defaults.storeLimits());
   private final List<Long> received = new ArrayList<>();
 
   private final class RecordingSink implements ResponseSink {
@@ -74,7 +75,7 @@ final class SkippedRevisionsTest {
   }
 
   private void putThroughAnotherStore(int count) {
-    var other = Store.open(rows, StoreLimits.defaults());
+    var other = Store.open(rows, Defaults.storeLimits());
     for (int i = 1; i <= count; i++) {
       var batch = other.begin();
       batch.put(PutRequest.newBuilder().setKey(KEY).build());

@@ -18,6 +18,7 @@ import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.RangeResponse;
 import sampo.etcd.mvccpb.KeyValue;
+import sampo.fixture.Defaults;
 import sampo.state.mvcc.index.KeyRevision;
 import sampo.state.mvcc.read.Effort;
 import sampo.state.mvcc.read.KeyValueSource;
@@ -80,7 +81,7 @@ final class SlicedReadsTest {
 
   @Test
   void anyRangeIsThatOfTheModel() {
-    var store = Store.open(new MemoryBackend(), StoreLimits.defaults());
+    var store = Store.open(new MemoryBackend(), Defaults.storeLimits());
     fill(store);
     var limits = List.of(0, 1, 127, 128, 129, 300, 10_000);
     for (int i = 0; i < 400; i++) {
@@ -137,14 +138,14 @@ final class SlicedReadsTest {
   @Test
   void aRowThatAnotherProgramHasEncodedIsSentWithItsOwnLength() {
     var backend = new MemoryBackend();
-    var first = Store.open(backend, StoreLimits.defaults());
+    var first = Store.open(backend, Defaults.storeLimits());
     var batch = first.begin();
     batch.put(PutRequest.newBuilder().setKey(key()).build());
     batch.commit(1, 1);
     var row = first.view().range(ALL).getKvs(0).toByteString().concat(ByteString.fromHex("3000"));
     backend.write(
         sink -> sink.put(RowKey.of(new KeyRevision(0, 2, 2, 1, 0)), row.toByteArray()), true);
-    var read = open(Store.open(backend, StoreLimits.defaults()).view(), ALL);
+    var read = open(Store.open(backend, Defaults.storeLimits()).view(), ALL);
     assertThat(read.measure(Effort.unlimited())).isTrue();
     var source = read.omitted().getFirst();
     assertThat(source.bytes()).isEqualTo(KeyValueSource.fieldBytes(row.size()));

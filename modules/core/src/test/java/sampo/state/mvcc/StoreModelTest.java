@@ -24,6 +24,7 @@ import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.etcd.etcdserverpb.TxnResponse;
+import sampo.fixture.Defaults;
 import sampo.storage.Backend;
 import sampo.storage.JavaLevelDb;
 import sampo.storage.MemoryBackend;
@@ -99,7 +100,7 @@ class StoreModelTest {
       this.random = new Random(seed);
       this.requests = new RandomRequests(random);
       this.backend = backend;
-      this.store = Store.open(backend.get(), StoreLimits.defaults(), RandomRequests.LEASES);
+      this.store = Store.open(backend.get(), Defaults.storeLimits(), RandomRequests.LEASES);
       this.batch = store.begin();
     }
 
@@ -212,7 +213,7 @@ class StoreModelTest {
 
     private void reopen() {
       store.close();
-      store = Store.open(backend.get(), StoreLimits.defaults(), RandomRequests.LEASES);
+      store = Store.open(backend.get(), Defaults.storeLimits(), RandomRequests.LEASES);
       assertThat(store.appliedIndex()).isEqualTo(index);
       batch = store.begin();
     }

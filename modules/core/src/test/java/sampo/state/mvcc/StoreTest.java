@@ -20,6 +20,7 @@ import sampo.etcd.etcdserverpb.RequestOp;
 import sampo.etcd.etcdserverpb.ResponseHeader;
 import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.etcd.etcdserverpb.TxnResponse;
+import sampo.fixture.Defaults;
 import sampo.storage.MemoryBackend;
 
 /// Rules of etcd's key-value service that clients depend on, each in a test.
@@ -31,7 +32,7 @@ class StoreTest {
   private long index;
 
   private Store open() {
-    return Store.open(backend, StoreLimits.defaults(), id -> id == 7);
+    return Store.open(backend, Defaults.storeLimits(), id -> id == 7);
   }
 
   @BeforeEach
@@ -92,7 +93,7 @@ class StoreTest {
 
   @Test
   void aFreshStoreIsAtRevisionOne() {
-    View fresh = Store.open(new MemoryBackend(), StoreLimits.defaults()).view();
+    View fresh = Store.open(new MemoryBackend(), Defaults.storeLimits()).view();
     assertThat(fresh.revision()).isEqualTo(1);
     assertThat(fresh.compactRevision()).isEqualTo(-1);
     assertThat(fresh.range(range("a", "\0").build()).getHeader().getRevision()).isEqualTo(1);

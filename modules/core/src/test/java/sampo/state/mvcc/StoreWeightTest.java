@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import sampo.fixture.Defaults;
 import sampo.storage.Backend;
 
 /// The reported size of the store always equals the size of its rows.
@@ -54,7 +55,7 @@ class StoreWeightTest {
     var reopened =
         Store.open(
             random.backend,
-            StoreLimits.defaults(),
+            Defaults.storeLimits(),
             LeaseCheck.NONE,
             new IndexCheckpoint(folder.resolve("index"), 1));
     assertThat(reopened.view().liveBytes()).isEqualTo(bytesOfRows(random.backend)).isPositive();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Test;
 import sampo.etcd.etcdserverpb.PutRequest;
+import sampo.fixture.Defaults;
 import sampo.storage.MemoryBackend;
 
 /// Tables beside the keys, and the digest that shows whether two stores are equal.
@@ -14,7 +15,7 @@ class TablesTest {
   private final Store store = open();
 
   private Store open() {
-    return Store.open(backend, StoreLimits.defaults());
+    return Store.open(backend, Defaults.storeLimits());
   }
 
   private static ByteString bytes(String text) {

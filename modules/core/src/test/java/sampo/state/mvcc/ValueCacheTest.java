@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.mvccpb.KeyValue;
+import sampo.fixture.Defaults;
 import sampo.storage.MemoryBackend;
 
 /// A cached key-value is the same object in each response, and one from the disk a new one.
@@ -14,7 +15,7 @@ final class ValueCacheTest {
 
   private static final ByteString KEY = ByteString.copyFromUtf8("k");
 
-  private final Store store = Store.open(new MemoryBackend(), StoreLimits.defaults());
+  private final Store store = Store.open(new MemoryBackend(), Defaults.storeLimits());
 
   private KeyValue readAfter(int periods) {
     for (int i = 0; i < periods; i++) {

@@ -167,11 +167,6 @@ public final class GrpcServer implements AutoCloseable {
     return servers.getFirst().getPort();
   }
 
-  /// The port numbers of all sockets; -1 for a Unix socket.
-  public List<Integer> ports() {
-    return servers.stream().map(Server::getPort).toList();
-  }
-
   /// The addresses of all sockets, such as `127.0.0.1:2379` or `/run/sampo.sock`.
   public List<String> addresses() {
     return servers.stream()

@@ -9,7 +9,8 @@
 /// - `Http2Requests`, `Http2Exchange`: requests on the HTTP/2 connections of gRPC
 /// - `Endpoint`, `Request`, `Response`, `Routes`: requests with a complete body
 /// - `StreamEndpoint`, `StreamExchange`, `WebSocketConnection`: requests whose body is a stream
-/// - `HealthEndpoint`, `NamedChecksEndpoint`, `MemberHealth`, `DebugVars`: what the monitoring paths return
+/// - `HealthEndpoint`, `NamedChecksEndpoint`, `MemberHealth`, `DebugVars`: what the monitoring
+///   paths return
 /// - `AccessRules`, `HttpLimits`, `HttpTimeouts`, `HttpMemory`, `LargeBodies`: restrictions
 /// - `GracefulClose`, [sampo.api.LingeringClose]: how a connection is closed without losing a
 ///   response

@@ -9,8 +9,8 @@ import sampo.backup.destination.AccessFailure;
 import sampo.backup.destination.Destination;
 import sampo.history.HistoryException;
 import sampo.history.Moment;
-import sampo.history.TimeMark;
 import sampo.history.RevisionFinder;
+import sampo.history.TimeMark;
 
 /// The times of the revisions of a chain. The names of the segments tell which few must be read.
 record ChainTimes(Destination destination, Chain chain) {

@@ -16,9 +16,9 @@
 ///   [sampo.raft.Lineage] tell whether the file belongs to it. A fork shares the older files with
 ///   its parent.
 ///
-/// [sampo.backup.archive.Archiver] writes, [sampo.backup.archive.BackupRetention] chooses what to delete,
-/// and [sampo.backup.archive.Archive] reads. [sampo.backup.archive.UnstampedFiles] has all rules
-/// for the files of releases up to 0.3.
+/// [sampo.backup.archive.Archiver] writes, [sampo.backup.archive.BackupRetention] chooses what to
+/// delete, and [sampo.backup.archive.Archive] reads. [sampo.backup.archive.UnstampedFiles] has all
+/// rules for the files of releases up to 0.3.
 @NullMarked
 package sampo.backup.archive;
 

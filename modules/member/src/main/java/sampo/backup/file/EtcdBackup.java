@@ -47,10 +47,7 @@ public final class EtcdBackup implements AutoCloseable {
   private boolean ended;
 
   /// Begins a backup of the current state of a store.
-  public EtcdBackup(Store store) {
-    this(store, 0);
-  }
-
+  ///
   /// @param clusterId names the cluster in the file; 0 for none
   public EtcdBackup(Store store, long clusterId) {
     this.clusterId = clusterId == 0 ? NOTHING : Longs.toByteArray(clusterId);

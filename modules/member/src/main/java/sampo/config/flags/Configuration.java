@@ -147,7 +147,8 @@ public record Configuration(
       notes.addAll(hidden);
       return new Configuration(read.settings, read.flags, notes, plus(content.unmet(), read.unmet));
     } catch (InvalidSettings wrong) {
-      var explained = FlagSource.explain(String.valueOf(wrong.getMessage()), content.sources()::get);
+      var explained =
+          FlagSource.explain(String.valueOf(wrong.getMessage()), content.sources()::get);
       throw new InvalidSettings(file.file() + ": " + explained);
     }
   }

@@ -179,7 +179,9 @@ public record Environment(Map<String, String> variables) implements IDefaultValu
 
   /// Adds to an error about flags which variables have set them.
   public String explain(String message) {
-    return isSet(FlagNames.variable(CONFIG_FILE)) ? message : FlagSource.explain(message, this::source);
+    return isSet(FlagNames.variable(CONFIG_FILE))
+        ? message
+        : FlagSource.explain(message, this::source);
   }
 
   /// One line for each variable whose value is taken as it is, but probably not what was meant.

@@ -5,8 +5,8 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 
-/// The [RecentMetrics] of another member, assembled from its latest points. It outlives that member, so
-/// that an operator sees what led to a failure.
+/// The [RecentMetrics] of another member, assembled from its latest points. It outlives that
+/// member, so that an operator sees what led to a failure.
 ///
 /// The copy consists of runs of points without a gap, and has at most the points of one history.
 /// Not thread-safe.
@@ -40,7 +40,8 @@ public final class HistoryCopy {
 
   /// The first `kept` points of `run`, followed by `latest`. The time of `latest` counts, so that
   /// the drift of a clock does not add up.
-  private static RecentMetrics.Hour joined(RecentMetrics.Hour run, int kept, RecentMetrics.Hour latest) {
+  private static RecentMetrics.Hour joined(
+      RecentMetrics.Hour run, int kept, RecentMetrics.Hour latest) {
     var series = new LinkedHashMap<>(run.series());
     latest
         .series()

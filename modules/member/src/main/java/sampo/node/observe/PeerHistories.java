@@ -15,8 +15,8 @@ import java.util.function.LongPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sampo.api.dashboard.Reports;
-import sampo.monitoring.insight.RecentMetrics;
 import sampo.monitoring.insight.HistoryCopy;
+import sampo.monitoring.insight.RecentMetrics;
 
 /// Copies the histories of the other members, so that the web page has the last hour of a member
 /// that is down or has restarted.

@@ -56,13 +56,6 @@ public record RequestLimits(
     }
   }
 
-  /// The limits that etcd has by default, with an election timeout of one second.
-  public static RequestLimits defaults() {
-    var election = Duration.ofSeconds(1);
-    return new RequestLimits(
-        3 << 19, 128, 50_000, 256L << 20, 512 << 10, 100, requestTimeout(election), election);
-  }
-
   /// Returns etcd's request timeout: five seconds for the disk and two election timeouts.
   public static Duration requestTimeout(Duration electionTimeout) {
     return Duration.ofSeconds(5).plus(electionTimeout).plus(electionTimeout);

@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
-import sampo.monitoring.insight.KeyPrefix;
 
 /// Decides which new keys below one result of [Runaways] are rejected. That result says where the
 /// store has grown, but may also cover prefixes that have not. Not thread-safe.
@@ -171,13 +170,16 @@ final class GrownPrefixes {
     long count = growths.stream().filter(growth -> growth >= share).count();
     // Prefixes without a parent have nothing in common with the next one.
     boolean hasParent = !(root.isEmpty() && kind.equals(new Kind(1, true)));
-    if (hasParent && (growths.size() >= PREFIXES_OF_ANY_SIZE || (count >= MIN_PREFIXES_OF_GROUP && sum * sizes.unit >= MIN_GROWTH_FRACTION))) {
+    if (hasParent
+        && (growths.size() >= PREFIXES_OF_ANY_SIZE
+            || (count >= MIN_PREFIXES_OF_GROUP && sum * sizes.unit >= MIN_GROWTH_FRACTION))) {
       shares.put(kind, share);
     }
   }
 
   /// An operator deletes what is named. So a prefix such as `/registry/`, whose children are kinds
-  /// of keys ([sampo.monitoring.insight.KeyPrefix]), is named only if these do not explain its growth.
+  /// of keys ([sampo.monitoring.insight.KeyPrefix]), is named only if these do not explain its
+  /// growth.
   private Stream<ByteString> names(ByteString prefix, int depth) {
     var grown = children.getOrDefault(prefix, List.of());
     boolean hasKinds = prefix.isEmpty() || Runaways.isFirstSegment(prefix);

@@ -38,11 +38,12 @@ record Runaways(Sample before, Sample now, Set<ByteString> known) {
   /// The most segments of a key that count as prefixes, which bounds the work for it.
   private static final int MAX_DEPTH = 8;
 
-  /// From this fraction of the limit on, all prefixes that have doubled count together, whatever their parents are.
+  /// From this fraction of the limit on, all prefixes that have doubled count together, whatever
+  /// their parents are.
   private static final double FILL_TO_COUNT_TOGETHER = 0.925;
 
-  /// A member that starts above this fraction of the limit has missed the growth. Less of it then suffices, or each
-  /// restart would give away a third of the room.
+  /// A member that starts above this fraction of the limit has missed the growth. Less of it then
+  /// suffices, or each restart would give away a third of the room.
   private static final double FILL_OF_LATE_STARTUP = 0.89;
 
   /// In a store that is all but full, every prefix would be larger than the room.
@@ -103,7 +104,8 @@ record Runaways(Sample before, Sample now, Set<ByteString> known) {
             .filter(one -> one.getValue().hasDoubledOrHalved())
             .mapToDouble(one -> growth(one.getValue().outside(isKnown ? List.of() : found)))
             .sum();
-    if (now.fill >= (isKnown ? FILL_TO_COUNT_TOGETHER - MIN_ROOM_FRACTION : FILL_TO_COUNT_TOGETHER) && ofDoubled > allowed(isKnown)) {
+    if (now.fill >= (isKnown ? FILL_TO_COUNT_TOGETHER - MIN_ROOM_FRACTION : FILL_TO_COUNT_TOGETHER)
+        && ofDoubled > allowed(isKnown)) {
       found.add(ByteString.EMPTY);
     }
     return found;
@@ -154,7 +156,9 @@ record Runaways(Sample before, Sample now, Set<ByteString> known) {
     var parent = child(ByteString.EMPTY, key, '/');
     Keys keys = requireNonNull(usual.get(prefix));
     boolean isId =
-        keys.before.isEmpty() ? keys.now.size() * now.step < MIN_ROOM_FRACTION : keys.now.size() <= MAX_KEYS_OF_TINY_PREFIX;
+        keys.before.isEmpty()
+            ? keys.now.size() * now.step < MIN_ROOM_FRACTION
+            : keys.now.size() <= MAX_KEYS_OF_TINY_PREFIX;
     return isId && !parent.isEmpty() ? parent : prefix;
   }
 
@@ -200,7 +204,8 @@ record Runaways(Sample before, Sample now, Set<ByteString> known) {
 
   /// The most growth of a prefix that is no runaway.
   private double allowed(boolean isKnown) {
-    return Math.max(least(isKnown) / (before.fill < FILL_OF_LATE_STARTUP ? 2 : 10), ROUNDING_KEYS * now.step);
+    return Math.max(
+        least(isKnown) / (before.fill < FILL_OF_LATE_STARTUP ? 2 : 10), ROUNDING_KEYS * now.step);
   }
 
   private double growth(Keys keys) {

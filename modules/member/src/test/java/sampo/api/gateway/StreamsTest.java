@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import sampo.fixture.AwaitTimeout;
 import sampo.etcd.etcdserverpb.WatchResponse;
+import sampo.fixture.AwaitTimeout;
 
 /// Streaming calls of the JSON gateway, byte by byte.
 @Timeout(180)
@@ -95,7 +95,8 @@ final class StreamsTest {
     post("/v3/watch", CREATE);
     assertThat(statusLine()).isEqualTo("HTTP/1.1 200 OK");
     socket.close();
-    assertThat(gateway.watchCancelled.await(AwaitTimeout.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+    assertThat(gateway.watchCancelled.await(AwaitTimeout.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+        .isTrue();
   }
 
   /// curl waits for this before it sends a large body or one whose length it does not know.

@@ -17,7 +17,7 @@ public final class Samples {
 
   private Samples() {}
 
-  /// Unpacks a file of `src/test/resources/etcd`, which etcd has written.
+  /// Unpacks a file of `modules/member/src/test/resources/etcd`, which etcd has written.
   public static Path etcd(String name, Path folder) throws IOException {
     Path file = folder.resolve(name);
     try (var packed =

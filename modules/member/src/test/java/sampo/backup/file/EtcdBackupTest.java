@@ -27,13 +27,13 @@ import sampo.etcd.authpb.User;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.mvccpb.KeyValue;
+import sampo.fixture.Defaults;
 import sampo.state.apply.AuthMachine;
 import sampo.state.auth.AuthStore;
 import sampo.state.lease.LeaseListener;
 import sampo.state.lease.LeaseTable;
 import sampo.state.mvcc.RandomStore;
 import sampo.state.mvcc.Store;
-import sampo.state.mvcc.StoreLimits;
 import sampo.storage.MemoryBackend;
 
 /// Stores become files of etcd, and files of etcd become stores.
@@ -45,7 +45,7 @@ final class EtcdBackupTest {
 
   private Path save(Store store) throws IOException {
     Path file = folder.resolve("saved");
-    try (var backup = new EtcdBackup(store);
+    try (var backup = new EtcdBackup(store, 0);
         OutputStream out = Files.newOutputStream(file)) {
       for (byte[] piece = backup.next(); piece != null; piece = backup.next()) {
         out.write(piece);
@@ -60,7 +60,7 @@ final class EtcdBackupTest {
     try (var backup = BackupFile.open(file, Digest.REQUIRED)) {
       backup.restore(rows, bump);
     }
-    return Store.open(rows, StoreLimits.defaults());
+    return Store.open(rows, Defaults.storeLimits());
   }
 
   private static List<KeyValue> pairs(Store store, long revision) {
@@ -170,7 +170,7 @@ final class EtcdBackupTest {
   /// Sampo 0.2 has accepted names that are longer than a key of bbolt can be.
   @Test
   void usersAndRolesWithLongNamesAreSavedAndRestored() throws IOException {
-    var store = Store.open(new MemoryBackend(), StoreLimits.defaults());
+    var store = Store.open(new MemoryBackend(), Defaults.storeLimits());
     var batch = store.begin();
     for (int length : new int[] {1, 32_768, 32_769, 40_000, 1_000_000}) {
       String name = "n".repeat(length);
@@ -206,7 +206,7 @@ final class EtcdBackupTest {
       backup.restore(rows, 0);
     }
     var auth = AuthStore.fresh();
-    AuthMachine.restore(Store.open(rows, StoreLimits.defaults()), auth);
+    AuthMachine.restore(Store.open(rows, Defaults.storeLimits()), auth);
     String escaped = "c\\xe9ä";
     assertThat(auth.state().roles()).containsOnlyKeys(escaped);
     assertThat(auth.state().users().get(escaped).getRolesList()).containsExactly(escaped, "cd");

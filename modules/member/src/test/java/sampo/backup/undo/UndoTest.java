@@ -34,10 +34,10 @@ import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.etcd.etcdserverpb.TxnResponse;
 import sampo.etcd.mvccpb.Event;
 import sampo.etcd.mvccpb.KeyValue;
+import sampo.fixture.Defaults;
 import sampo.raft.proposal.RequestChecks;
 import sampo.state.mvcc.Batch;
 import sampo.state.mvcc.Store;
-import sampo.state.mvcc.StoreLimits;
 import sampo.storage.MemoryBackend;
 
 /// Undo on a real store, with other writers and faults exactly between its requests.
@@ -57,7 +57,7 @@ final class UndoTest {
 
   private static final class Cluster implements Keyspace {
     final Set<Long> leases = new HashSet<>(Set.of(1L, 2L));
-    final Store store = Store.open(new MemoryBackend(), StoreLimits.defaults(), leases::contains);
+    final Store store = Store.open(new MemoryBackend(), Defaults.storeLimits(), leases::contains);
     Consumer<TxnRequest> beforeTxn = _ -> {};
     boolean sendsTwice;
 

@@ -155,7 +155,14 @@ final class NotesTest {
         .forEach(name -> variables.put(name, "off"));
     var names = Pattern.compile("\\bSAMPO_[A-Z_]+");
     for (String place :
-        List.of("ops/sampo", "ops/bin", "ops/container", "ops/helm", "src/main/resources", "modules/member/src/main/resources", "modules/cli/src/main/resources")) {
+        List.of(
+            "ops/sampo",
+            "ops/bin",
+            "ops/container",
+            "ops/helm",
+            "src/main/resources",
+            "modules/member/src/main/resources",
+            "modules/cli/src/main/resources")) {
       try (var files = Files.walk(Path.of(place))) {
         for (Path file : files.filter(Files::isRegularFile).toList()) {
           names

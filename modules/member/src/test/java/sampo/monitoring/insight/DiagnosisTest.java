@@ -40,7 +40,9 @@ final class DiagnosisTest {
 
   @Test
   void thePageCallsAMemberSaturatedFromTheSameDelay() throws IOException {
-    assertThat(Files.readString(Path.of("modules/member/src/main/resources/dashboard/load.js")).replace("_", ""))
+    assertThat(
+            Files.readString(Path.of("modules/member/src/main/resources/dashboard/load.js"))
+                .replace("_", ""))
         .contains("const LONGDELAYMICROS = " + Diagnosis.LONG_DELAY.toNanos() / 1000 + ";");
   }
 
@@ -116,7 +118,8 @@ final class DiagnosisTest {
             .toJsonTree(member(1, "0.7.0", null, null, List.of("2", "3")).health())
             .getAsJsonObject();
     var unit =
-        new MemberSite(MemberSite.Kind.SYSTEMD, "m1", "sampo", "", 1, "/etc/sampo/sampo.yml", true, "/d");
+        new MemberSite(
+            MemberSite.Kind.SYSTEMD, "m1", "sampo", "", 1, "/etc/sampo/sampo.yml", true, "/d");
     json.add("machine", new Gson().toJsonTree(unit));
     json.add(
         "peerUrls",

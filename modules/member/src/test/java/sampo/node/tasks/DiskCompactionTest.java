@@ -20,10 +20,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 import sampo.datadir.StoreFiles;
 import sampo.etcd.etcdserverpb.CompactionRequest;
 import sampo.etcd.etcdserverpb.PutRequest;
+import sampo.fixture.Defaults;
 import sampo.fixture.ManualTime;
 import sampo.state.mvcc.Batch;
 import sampo.state.mvcc.Store;
-import sampo.state.mvcc.StoreLimits;
 import sampo.storage.Backend;
 import sampo.storage.JavaLevelDb;
 import sampo.storage.MemoryBackend;
@@ -45,7 +45,7 @@ final class DiskCompactionTest {
   @Tag("slow")
   void filesOfMostlyDeletedRevisionsShrink(boolean isNative) {
     try (var backend = isNative ? NativeLevelDb.open(folder) : JavaLevelDb.open(folder)) {
-      var store = Store.open(backend, StoreLimits.defaults());
+      var store = Store.open(backend, Defaults.storeLimits());
       var files = new StoreFiles(folder);
       LongSupplier size = () -> files.size(time.nanoTime());
       var compaction = new DiskCompaction(store, backend, size, MEGABYTE, (_, _) -> {}, time);
@@ -68,7 +68,7 @@ final class DiskCompactionTest {
   void theSpaceThatAReaderKeptReturnsAfterItWithoutAnotherCompaction(
       boolean isNative, boolean isCursor) {
     try (var backend = isNative ? NativeLevelDb.open(folder) : JavaLevelDb.open(folder)) {
-      var store = Store.open(backend, StoreLimits.defaults());
+      var store = Store.open(backend, Defaults.storeLimits());
       LongSupplier size = () -> new StoreFiles(folder).size(0);
       var ended = new AtomicInteger();
       var compaction =
@@ -101,7 +101,7 @@ final class DiskCompactionTest {
   @Test
   void spaceThatHasReturnedLateDoesNotDelayTheNextCompaction() {
     var backend = new MemoryBackend();
-    try (var store = Store.open(backend, StoreLimits.defaults())) {
+    try (var store = Store.open(backend, Defaults.storeLimits())) {
       var size = new AtomicInteger(300 * MEGABYTE);
       var ended = new AtomicInteger();
       var compaction =
@@ -142,7 +142,7 @@ final class DiskCompactionTest {
   private int compactions(Consumer<Store> meanwhile) {
     var ended = new AtomicInteger();
     var backend = new MemoryBackend();
-    try (var store = Store.open(backend, StoreLimits.defaults())) {
+    try (var store = Store.open(backend, Defaults.storeLimits())) {
       fill(store);
       // Each compaction asks for the size before it begins and at its end.
       var calls = new AtomicInteger();

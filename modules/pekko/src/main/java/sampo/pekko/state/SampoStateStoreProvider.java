@@ -7,11 +7,11 @@ import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.persistence.state.DurableStateStoreProvider;
 import org.apache.pekko.persistence.state.scaladsl.DurableStateStore;
 import sampo.config.InvalidSettings;
-import sampo.pekko.ClientSystem;
 import sampo.pekko.plugin.CallOrder;
 import sampo.pekko.plugin.Plugin;
 
-/// The durable state store as a plugin of Pekko Persistence, on the client of [ClientSystem].
+/// The durable state store as a plugin of Pekko Persistence, on the client of
+/// [sampo.pekko.ClientSystem].
 ///
 /// ```hocon
 /// pekko.persistence.state.plugin = "pekko.persistence.state.sampo"

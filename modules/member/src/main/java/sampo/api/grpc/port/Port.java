@@ -1,6 +1,5 @@
 package sampo.api.grpc.port;
 
-import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -77,20 +76,5 @@ public record Port(
     public Socket(SocketAddress address, @Nullable LiveTls tls) {
       this(address, tls, tls == null);
     }
-  }
-
-  /// A port with etcd's default values (https://etcd.io/docs/latest/op-guide/configuration/).
-  public static Port of(InetSocketAddress address, int workers, int maxMessageBytes) {
-    return new Port(
-        List.of(new Socket(address, null)),
-        workers,
-        maxMessageBytes,
-        Integer.MAX_VALUE,
-        Duration.ofSeconds(5),
-        false,
-        Duration.ofHours(2),
-        Duration.ofSeconds(20),
-        Duration.ofSeconds(10),
-        new ConnectionLimit(10_000));
   }
 }

@@ -21,8 +21,8 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import sampo.fixture.AwaitTimeout;
 import sampo.api.LingeringClose;
+import sampo.fixture.AwaitTimeout;
 import sampo.fixture.ManualTime;
 
 /// The end of a connection whose client has not yet received the whole response.
