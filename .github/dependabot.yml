@@ -29,7 +29,7 @@ updates:
       # It fails GracefulShutdownTest.
       - dependency-name: "io.grpc:*"
         versions: ["[1.86.0]"]
-      # The line of Netty is that of grpc-netty. A later minor release of protobuf breaks applications.
+      # The line of Netty is that of grpc-netty. A later minor release of protobuf breaks applications that embed a member.
       - dependency-name: "io.netty:*"
         update-types: ["version-update:semver-major", "version-update:semver-minor"]
       - dependency-name: "com.google.protobuf:*"

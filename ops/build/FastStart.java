@@ -44,6 +44,9 @@ import org.objectweb.asm.Type;
 ///   after a start uses a dozen. They become methods.
 ///
 /// The configuration files lose their comments, which are four fifths of what a start would parse.
+///
+/// For the same reason, code that runs at startup avoids costly classes. For example, it calculates
+/// with nanoseconds, because the arithmetic of `Duration` loads `BigDecimal`.
 final class FastStart {
 
   private static final Pattern COMMENT = Pattern.compile("\\s*((#|//).*)?");

@@ -32,8 +32,8 @@ import sampo.util.text.TextDecoder;
 
 /// Keys for files in the format of age (<https://age-encryption.org/v1>), of the type X25519.
 ///
-/// A member has only recipients, the public keys, so it cannot read what it has written. A command
-/// has only identities, the private keys. No message contains a key that an operator has given,
+/// Files are written with recipients, the public keys, and read with identities, the private keys.
+/// A member needs identities only for a restore. No message contains a key that an operator has given,
 /// because it may be a private one.
 public final class Encryption {
 

@@ -34,6 +34,10 @@ import sampo.raft.proposal.wire.ProposalOrBuilder;
 ///    [Bounds#alarmHold]. Unlike in etcd, an operator does not have to disarm it. The leader
 ///    removes the alarms of members that are down.
 ///
+/// A write that was admitted before the store was full succeeds, unless the alarm precedes it in
+/// the log. etcd applies it too, but returns an error, which clients take for a write that did not
+/// happen.
+///
 /// Alarms that clients raised remain until clients disarm them. Thread-safe.
 ///
 /// Dependencies: [RaftRequests] asks this class through [RaftRequests.SpaceCheck] whether it may
