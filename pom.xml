@@ -63,7 +63,7 @@
     <!-- sampo-client and sampo-pekko run on the Java of the application. -->
     <application.release>17</application.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
-    <!-- Most modules have no test with the name of -Dtest. The last one checks that some test has run. -->
+    <!-- Most modules have no test with the name of -Dtest. The last one checks that some test has run, unless -pl leaves it out. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
 
     <!--
@@ -82,6 +82,8 @@
     <!-- The profiles format-check and format run the formatter. -->
     <format.phase>none</format.phase>
     <format.goal>check</format.goal>
+    <!-- the oldest JDK on which Maven itself may run -->
+    <maven.jdk>17</maven.jdk>
 
     <scala.binary>2.13</scala.binary>
     <pekko.version>1.7.0</pekko.version>
@@ -138,7 +140,7 @@
     <nullaway.version>0.14.4</nullaway.version>
     <asm.version>9.11.1</asm.version>
     <japicmp.version>1.1.0</japicmp.version>
-    <!-- another version may reformat all sources: upgrade it in a commit of its own -->
+    <!-- another version may reformat all sources: upgrade it in a commit of its own. Dependabot does not see it -->
     <googlejavaformat.version>2.0.0</googlejavaformat.version>
     <!-- the compiler fails on warnings, so a check that warns is a check that holds -->
     <errorprone.checks>-Xep:RemoveUnusedImports:WARN -Xep:WildcardImport:WARN -Xep:PackageLocation:WARN -Xep:ReturnsNullCollection:WARN -Xep:PatternMatchingInstanceof:WARN -Xep:StatementSwitchToExpressionSwitch:WARN -Xep:ClassName:WARN -Xep:NonFinalStaticField:WARN -Xep:ArrayRecordComponent:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:MissingSummary:OFF -Xep:NonApiType:OFF -Xep:EnumOrdinal:OFF -Xep:StringConcatToTextBlock:OFF -Xep:ReferenceEquality:OFF -Xep:IdentityHashMapUsage:OFF -Xep:JavaLangClash:OFF -Xep:InlineFormatString:OFF -Xep:ClassInitializationDeadlock:OFF</errorprone.checks>
@@ -236,6 +238,11 @@
           <artifactId>maven-enforcer-plugin</artifactId>
           <version>3.8.0</version>
         </plugin>
+        <plugin>
+          <groupId>com.diffplug.spotless</groupId>
+          <artifactId>spotless-maven-plugin</artifactId>
+          <version>3.11.0</version>
+        </plugin>
         <!-- It starts the java of the toolchain. -->
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
@@ -273,6 +280,10 @@
                   <version>3.10</version>
                   <message>The build needs Maven 3.10 or later. ./mvnw downloads it, and takes the same arguments as mvn.</message>
                 </requireMavenVersion>
+                <requireJavaVersion>
+                  <version>${maven.jdk}</version>
+                  <message>For this command, Maven itself must run on JDK ${maven.jdk} or later: set JAVA_HOME.</message>
+                </requireJavaVersion>
               </rules>
             </configuration>
           </execution>
@@ -333,7 +344,6 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
         <inherited>false</inherited>
         <configuration>
           <lineEndings>UNIX</lineEndings>
@@ -517,6 +527,7 @@
       <properties>
         <format.phase>validate</format.phase>
         <format.goal>apply</format.goal>
+        <maven.jdk>25</maven.jdk>
       </properties>
     </profile>
     <!-- Tests that open LevelDB without a member leave it to LevelDB JNI to find its library. -->

@@ -19,8 +19,6 @@ updates:
         patterns: ["com.google.protobuf:*"]
       aws:
         patterns: ["software.amazon.awssdk:*"]
-      formatter:
-        patterns: ["com.google.googlejavaformat:*"]
       others: # a major version gets a proposal of its own
         patterns: ["*"]
         update-types: [minor, patch]

@@ -70,7 +70,7 @@
       <dependency>
         <groupId>com.google.errorprone</groupId>
         <artifactId>error_prone_annotations</artifactId>
-        <version>2.54.0</version>
+        <version>${errorprone.version}</version>
       </dependency>
       <!-- org.iq80.leveldb alone would pull grpc down to guava 21 -->
       <dependency>
@@ -92,15 +92,15 @@
     </dependency>
 
     <!--
-      The parts, whose classes the jar of this module gets. Applications do not resolve an optional
-      dependency, so this pom names all libraries of the parts. The exclusions make the tests and
+      The parts, whose classes the jar of this module gets. They are not published, and no tool
+      resolves this scope. So this pom names all libraries of the parts. The exclusions make the tests and
       sampo.jar fail if it lacks one.
     -->
     <dependency>
       <groupId>sampo</groupId>
       <artifactId>sampo-core</artifactId>
       <version>${project.version}</version>
-      <optional>true</optional>
+      <scope>provided</scope>
       <exclusions>
         <exclusion>
           <groupId>*</groupId>
@@ -112,7 +112,7 @@
       <groupId>sampo</groupId>
       <artifactId>sampo-member</artifactId>
       <version>${project.version}</version>
-      <optional>true</optional>
+      <scope>provided</scope>
       <exclusions>
         <exclusion>
           <groupId>*</groupId>
@@ -124,7 +124,7 @@
       <groupId>sampo</groupId>
       <artifactId>sampo-cli</artifactId>
       <version>${project.version}</version>
-      <optional>true</optional>
+      <scope>provided</scope>
       <exclusions>
         <exclusion>
           <groupId>*</groupId>
@@ -136,7 +136,7 @@
       <groupId>sampo</groupId>
       <artifactId>sampo-packaging</artifactId>
       <version>${project.version}</version>
-      <optional>true</optional>
+      <scope>provided</scope>
       <exclusions>
         <exclusion>
           <groupId>*</groupId>
@@ -728,6 +728,8 @@
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <forceCreation>true</forceCreation>
+          <!-- Nothing that the build of an earlier release has left in the directory. -->
+          <includes>sampo/junit/**,*.proto</includes>
           <archive>
             <manifest>
               <mainClass>sampo.cli.Main</mainClass>
@@ -797,6 +799,11 @@
             </goals>
             <configuration>
               <createSourcesJar>true</createSourcesJar>
+              <extraArtifacts>
+                <artifact>sampo:sampo-core:${project.version}</artifact>
+                <artifact>sampo:sampo-member:${project.version}</artifact>
+                <artifact>sampo:sampo-cli:${project.version}</artifact>
+              </extraArtifacts>
               <artifactSet>
                 <includes>
                   <include>sampo:sampo-core</include>
@@ -827,13 +834,7 @@
             </goals>
             <configuration>
               <outputFile>${project.build.directory}/sampo.jar</outputFile>
-              <artifactSet>
-                <excludes>
-                  <exclude>sampo:sampo-core</exclude>
-                  <exclude>sampo:sampo-member</exclude>
-                  <exclude>sampo:sampo-cli</exclude>
-                </excludes>
-              </artifactSet>
+              <extraArtifacts>sampo:sampo-packaging:${project.version}</extraArtifacts>
               <filters>
                 <filter>
                   <!-- The JVM accepts an AOT cache only with the class path of its training. -->

@@ -77,6 +77,35 @@
           <name>test</name>
         </property>
       </activation>
+      <!-- They add nothing to a class path, but keep it the last in a parallel build. -->
+      <dependencies>
+        <dependency>
+          <groupId>sampo</groupId>
+          <artifactId>sampo</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>provided</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>sampo</groupId>
+          <artifactId>sampo-spring-boot-starter</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>provided</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
       <build>
         <plugins>
           <plugin>
@@ -90,6 +119,7 @@
                   <goal>enforce</goal>
                 </goals>
                 <configuration>
+                  <skip>${skipTests}</skip>
                   <rules>
                     <requireFilesExist>
                       <files>${test.results}</files>

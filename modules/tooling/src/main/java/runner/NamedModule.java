@@ -38,10 +38,9 @@ final class NamedModule {
         : Optional.empty();
   }
 
-  /// The options of Maven for a module and those that it needs. They build in a directory of their
-  /// own, because a later build of all modules would not notice which classes have changed.
+  /// The options of Maven for a module and those that it needs.
   static List<String> options(String module) {
-    return List.of("-pl", "modules/" + module, "-am", "-Doutput.directory=target/only-" + module);
+    return List.of("-pl", "modules/" + module, "-am");
   }
 
   private static Set<Path> modulesWith(Path checkout, String file) {

@@ -33,8 +33,8 @@ import sampo.util.text.TextDecoder;
 /// Keys for files in the format of age (<https://age-encryption.org/v1>), of the type X25519.
 ///
 /// Files are written with recipients, the public keys, and read with identities, the private keys.
-/// A member needs identities only for a restore. No message contains a key that an operator has given,
-/// because it may be a private one.
+/// A member needs identities only for a restore. No message contains a key that an operator has
+/// given, because it may be a private one.
 public final class Encryption {
 
   /// Writes unencrypted files, and reads no others.

@@ -230,7 +230,9 @@ final class NotesTest {
   @Test
   void theCopiesOfReleasedDefaultsAreNotReported() {
     for (int release = 1; release <= 5; release++) {
-      var copy = ConfigFactory.parseResources("released/" + release + "/application.conf");
+      var copy =
+          ConfigFactory.parseFile(
+              Path.of("src/test/resources/released/" + release, "application.conf").toFile());
       assertThat(copy.isEmpty()).isFalse();
       var config = copy.withFallback(ApplicationConf.defaults()).resolve();
       assertThat(Configuration.parse().notes(config)).as("release %d", release).isEmpty();
