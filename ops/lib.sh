@@ -235,7 +235,7 @@ build() {
   [[ -z ${JAVA_HOME:-} || $feature == 25 ]] || say "JAVA_HOME is not a JDK 25, but ${feature:-no JDK}: taking $1"
   touch "$target/.building"
   forget_other_builds
-  # Members that run go on with the jar that they have opened. Maven would write into the same file.
+  # Members that run go on with the jar that they have opened, but no new one starts from it after a failed build.
   rm -f -- "$jar"
   say "building Sampo; the first time Maven downloads its libraries"
   if ! JAVA_HOME=$1 JAVA25_HOME=$1 "$mvn" ${proxy[@]+"${proxy[@]}"} -B -ntp -f "$root/pom.xml" -Dmaven.test.skip -Dfast package 2>&1 \

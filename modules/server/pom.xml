@@ -833,7 +833,7 @@
               <goal>shade</goal>
             </goals>
             <configuration>
-              <outputFile>${project.build.directory}/sampo.jar</outputFile>
+              <outputFile>${project.build.directory}/sampo-shaded.jar</outputFile>
               <extraArtifacts>sampo:sampo-packaging:${project.version}</extraArtifacts>
               <filters>
                 <filter>
@@ -936,7 +936,7 @@
           </execution>
         </executions>
       </plugin>
-      <!-- Changes the jar of the Shade plugin, and so must stand after it. -->
+      <!-- Turns the jar of the Shade plugin into sampo.jar, and so must stand after it. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
@@ -958,6 +958,7 @@
                 <argument>-classpath</argument>
                 <classpath/>
                 <argument>ops/build/FastStart.java</argument>
+                <argument>${project.build.directory}/sampo-shaded.jar</argument>
                 <argument>${project.build.directory}/sampo.jar</argument>
               </arguments>
             </configuration>

@@ -10,6 +10,7 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -84,7 +85,8 @@ final class FastStart {
     this.program = program;
   }
 
-  /// @param args the jar, which is changed in place
+  /// @param args the jar to change, and the name that it then gets. A file of that name is never
+  ///   written to, because members may be running from it.
   public static void main(String[] args) throws IOException {
     // The file system adds a time in UTC to each entry, which it derives from the local one. The
     // jar must not depend on the time zone of the build.
@@ -103,6 +105,7 @@ final class FastStart {
           "changed %,d lambda expressions, %,d methods and switches, and %,d classes for Java 5%n",
           changes.lambdas, changes.methods, changes.oldClasses);
     }
+    Files.move(jar, Path.of(args[1]), StandardCopyOption.ATOMIC_MOVE);
   }
 
   /// Removes the lines that have only a comment.

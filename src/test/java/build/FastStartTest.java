@@ -112,8 +112,25 @@ final class FastStartTest {
     assertThat(Files.mismatch(jar, copy)).as("the first byte that differs").isEqualTo(-1);
   }
 
-  /// Runs the program, and returns its output.
+  /// A member loads classes from its jar for as long as it runs.
+  @Test
+  void aProcessKeepsTheJarThatItHasOpened() throws Exception {
+    Path shaded = folder.resolve("shaded.jar");
+    writeJar(shaded);
+    Path jar = Files.writeString(folder.resolve("program.jar"), "the former build");
+    try (var opened = Files.newInputStream(jar)) {
+      change(shaded, jar, "UTC");
+      assertThat(opened).hasContent("the former build");
+    }
+    assertThat(Files.readAllBytes(jar)).startsWith('P', 'K');
+  }
+
   private String change(Path jar, String timeZone) throws Exception {
+    return change(jar, jar, timeZone);
+  }
+
+  /// Runs the program, and returns its output.
+  private String change(Path jar, Path result, String timeZone) throws Exception {
     Path log = folder.resolve("log");
     int exit =
         new ProcessBuilder(
@@ -128,7 +145,8 @@ final class FastStartTest {
                             .toURI())
                     .toString(),
                 "ops/build/FastStart.java",
-                jar.toString())
+                jar.toString(),
+                result.toString())
             .redirectErrorStream(true)
             .redirectOutput(log.toFile())
             .start()

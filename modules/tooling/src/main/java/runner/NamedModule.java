@@ -38,6 +38,19 @@ final class NamedModule {
         : Optional.empty();
   }
 
+  /// Rejects a misspelled class before anything is built.
+  ///
+  /// @throws IllegalArgumentException with a message for the user
+  static void requireKnown(Path checkout, String names) {
+    for (String name : names.split(",", -1)) {
+      var type = NAME.matcher(name.strip());
+      if (type.matches() && modulesWith(checkout, type.group(1) + ".java").isEmpty()) {
+        throw new IllegalArgumentException(
+            "no module has a test class %s: check the name after -Dtest=".formatted(type.group(1)));
+      }
+    }
+  }
+
   /// The options of Maven for a module and those that it needs.
   static List<String> options(String module) {
     return List.of("-pl", "modules/" + module, "-am");

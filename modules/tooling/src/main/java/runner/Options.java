@@ -51,7 +51,10 @@ final class Options {
   final Set<Stage> stages = EnumSet.noneOf(Stage.class);
 
   final List<String> forMaven = new ArrayList<>();
+
+  /// The value of `-Dtest`.
   Optional<String> namedTests = Optional.empty();
+
   Optional<String> locale = Optional.empty();
 
   /// The tests that may be skipped; empty if all may.
@@ -117,7 +120,7 @@ final class Options {
       case String _ when word.matches("--(stage|repeat|locale|may-skip)=.*") ->
           List.of(word.split("=", 2)).reversed().forEach(rest::push);
       case String _ when word.startsWith("-Dtest=") -> {
-        namedTests = Optional.of(word);
+        namedTests = Optional.of(word.substring("-Dtest=".length()));
         stages.add(Stage.NAMED);
       }
       case String _ when !word.startsWith("-") && forMaven.isEmpty() ->

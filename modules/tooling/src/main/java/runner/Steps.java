@@ -117,7 +117,7 @@ record Steps(Options options, Set<Stage> due) {
         options
             .namedTests
             .filter(_ -> isOnlyNamed())
-            .flatMap(word -> NamedModule.of(Path.of(""), word.substring("-Dtest=".length())));
+            .flatMap(names -> NamedModule.of(Path.of(""), names));
     return concat(module.map(NamedModule::options).orElse(List.of()), options.forMaven);
   }
 
@@ -201,7 +201,7 @@ record Steps(Options options, Set<Stage> due) {
     words.add("-DtempDir=surefire-" + stage); // it may run beside another Surefire
     words.add("-Dtest.run=" + Leftovers.RUN);
     if (stage == Stage.NAMED) {
-      words.add(options.namedTests.orElseThrow());
+      words.add("-Dtest=" + options.namedTests.orElseThrow());
     }
     if (stage.tier == Stage.Tier.GATE) {
       words.addAll(split(GATE_SIZES + " -Dprocess.aot=false -Dsurefire.timeout=3600"));

@@ -62,6 +62,7 @@ final class TestRun {
     try {
       var options = new Options(arguments);
       requireKnownToMaven(options.forMaven);
+      options.namedTests.ifPresent(names -> NamedModule.requireKnown(Path.of(""), names));
       Runtime.getRuntime().addShutdownHook(new Thread(Children::terminate));
       if (options.isBusy) {
         Children.start(new ProcessBuilder("sh", "-c", "while kill -0 $PPID; do :; done"));

@@ -1,11 +1,13 @@
 package runner;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -13,6 +15,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class NamedModuleTest {
 
   @TempDir Path checkout;
+
+  @Test
+  void aMisspelledClassIsRejectedButNoPattern() throws IOException {
+    Files.createDirectories(checkout.resolve("modules"));
+    Files.createFile(Files.createDirectories(checkout.resolve("src/test/java")).resolve("A.java"));
+    NamedModule.requireKnown(checkout, "A#one+two,B*,!C");
+    assertThatThrownBy(() -> NamedModule.requireKnown(checkout, "A,Misspelled"))
+        .hasMessageStartingWith("no module has a test class Misspelled");
+  }
 
   @ParameterizedTest
   @CsvSource(
