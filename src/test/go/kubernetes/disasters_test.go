@@ -22,7 +22,7 @@ const memberSelector = "--selector=app.kubernetes.io/instance=sampo,app.kubernet
 
 var (
 	archivedRevision = regexp.MustCompile(`(?m)^sampo_archive_revision (\S+)`)
-	survivorAdvice   = regexp.MustCompile(`--continue-from=sampo-2@([0-9a-f]+)`)
+	survivorAdvice   = regexp.MustCompile(`recovery[.]continueFrom=sampo-2@([0-9a-f]+)`)
 )
 
 // TestDisasters follows docs/guides/disasters.md, with TLS and encrypted backups. Each loss begins as a real one does: claims and
