@@ -3,6 +3,8 @@ package sampo.cli.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.turbo.TurboFilter;
+import ch.qos.logback.core.spi.FilterReply;
 import com.google.gson.JsonParser;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -12,12 +14,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.Marker;
 import sampo.config.LogSettings;
 import sampo.config.LogSettings.Format;
 import sampo.config.LogSettings.Level;
@@ -29,6 +33,27 @@ final class LoggingTest {
   private static final Logger THEIRS = LoggerFactory.getLogger("org.example.test");
 
   @TempDir private Path folder;
+
+  /// The log is that of the whole JVM, in which a connection of an earlier test may still be
+  /// closing.
+  @BeforeEach
+  void dropTheLinesOfOtherThreads() {
+    var test = Thread.currentThread();
+    ((LoggerContext) LoggerFactory.getILoggerFactory())
+        .addTurboFilter(
+            new TurboFilter() {
+              @Override
+              public FilterReply decide(
+                  Marker marker,
+                  ch.qos.logback.classic.Logger logger,
+                  ch.qos.logback.classic.Level level,
+                  String format,
+                  Object[] arguments,
+                  Throwable failure) {
+                return Thread.currentThread() == test ? FilterReply.NEUTRAL : FilterReply.DENY;
+              }
+            });
+  }
 
   /// Restores the configuration for other tests.
   @AfterEach
