@@ -99,8 +99,8 @@ final class RecoveryRules {
       return Wait.forOthers(claiming, "begin the cluster, which this member then joins");
     }
     String reason =
-        ("recovers the cluster once %s ask this member too whether it does so. They ask the members"
-                + " that their flags or data name; otherwise two could recover at once")
+        ("recovers the cluster once %s ask this member too, so that no two recover it at once. Name"
+                + " this member in their --initial-cluster")
             .formatted(unaware);
     return unaware.isEmpty() ? exclusive : new Wait(Cause.INITIAL_CLUSTER, unaware, reason);
   }

@@ -18,7 +18,7 @@ import sampo.history.PastKeys;
 ///
 /// 1. [#plan] merges the past key-values with those of one current revision, both in key order. A
 ///    key whose value and lease are equal needs nothing, so a second run continues the first.
-/// 2. Each other key becomes a [UndoStep], which holds the key's mod revision at that revision.
+/// 2. Each other key becomes an [UndoStep], which holds the key's mod revision at that revision.
 /// 3. [GuardedWrites] runs the steps that write, each only if that mod revision is unchanged.
 ///
 /// An undo is not atomic. It holds one page of each side in memory.
