@@ -160,6 +160,7 @@
           <configuration>
             <protoc>${protobuf.version}</protoc>
             <ignoreProjectDependencies>true</ignoreProjectDependencies>
+            <embedSourcesInClassOutputs>false</embedSourcesInClassOutputs>
             <plugins>
               <plugin kind="binary-maven">
                 <groupId>io.grpc</groupId>
@@ -319,9 +320,17 @@
             <importPath>modules/client/src/main/proto</importPath>
           </importPaths>
         </configuration>
+        <!-- An execution writes nothing if only its directory has changed, so each directory has its own. -->
         <executions>
           <execution>
             <id>default</id>
+            <phase>none</phase>
+          </execution>
+          <execution>
+            <id>core</id>
+            <goals>
+              <goal>generate</goal>
+            </goals>
             <configuration>
               <outputDirectory>${project.build.directory}/generated-sources/core</outputDirectory>
             </configuration>

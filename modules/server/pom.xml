@@ -729,7 +729,7 @@
         <configuration>
           <forceCreation>true</forceCreation>
           <!-- Nothing that the build of an earlier release has left in the directory. -->
-          <includes>sampo/junit/**,*.proto</includes>
+          <includes>sampo/junit/**</includes>
           <archive>
             <manifest>
               <mainClass>sampo.cli.Main</mainClass>
@@ -999,6 +999,22 @@
   </build>
 
   <profiles>
+    <!-- For ops/package. The SBOM would list LMDB in spite of its scope. -->
+    <profile>
+      <id>sbom</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.apache.pekko</groupId>
+          <artifactId>pekko-cluster-typed_${scala.binary}</artifactId>
+          <exclusions>
+            <exclusion>
+              <groupId>org.lmdbjava</groupId>
+              <artifactId>lmdbjava</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
     <profile>
       <id>checked</id>
       <activation>

@@ -1,7 +1,7 @@
 /// The settings of a member, as records that check their values.
 ///
 /// [Settings] contains all others. [sampo.config.flags] reads them from flags, the environment or a
-/// file. Settings of `application.conf` are in [sampo.node] instead.
+/// file. Settings of `application.conf` are in `sampo.node` instead.
 ///
 /// | type | what it is for |
 /// |---|---|

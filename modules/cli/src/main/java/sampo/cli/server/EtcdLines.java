@@ -8,7 +8,7 @@ import sampo.config.Settings;
 import sampo.config.flags.Configuration;
 
 /// The lines of etcd's log about the process of a member. They are written only in the place of an
-/// etcd. The member writes those about itself ([sampo.node] has `EtcdLog`).
+/// etcd. The member writes those about itself (`sampo.node` has `EtcdLog`).
 final class EtcdLines {
 
   private static final Logger LOGGER = LoggerFactory.getLogger("sampo.node");
