@@ -656,6 +656,28 @@
         <configuration>
           <skip>true</skip>
         </configuration>
+        <executions>
+          <!-- What the build of an earlier release has left would hide the files of the parts, in the jar and on class paths. -->
+          <execution>
+            <id>files-of-parts</id>
+            <phase>initialize</phase>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <configuration>
+              <skip>false</skip>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.outputDirectory}</directory>
+                  <excludes>
+                    <exclude>sampo/junit/**</exclude>
+                  </excludes>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
 
       <plugin>
@@ -728,8 +750,6 @@
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <forceCreation>true</forceCreation>
-          <!-- Nothing that the build of an earlier release has left in the directory. -->
-          <includes>sampo/junit/**</includes>
           <archive>
             <manifest>
               <mainClass>sampo.cli.Main</mainClass>

@@ -32,7 +32,7 @@ final class UpgradedCheckoutTest {
 
   @Test
   @Timeout(value = 60, unit = TimeUnit.MINUTES)
-  void theBuildOfTheLastReleaseLeavesNoTraceInTheJar() throws IOException {
+  void theBuildOfTheLastReleaseHidesNoFileOfToday() throws IOException {
     String release = ReleasedJar.last().commit();
     assumeTrue(
         run("git", "cat-file", "-e", release + "^{commit}").exitCode() == 0,
@@ -47,6 +47,8 @@ final class UpgradedCheckoutTest {
     copyWorkingTree();
     build();
 
+    // The tests and the tools in ops/dev have this directory on their class path.
+    assertThat(checkout.resolve("target/classes/application.conf")).doesNotExist();
     try (var jar = FileSystems.newFileSystem(checkout.resolve("target/sampo.jar"))) {
       assertThat(jar.getPath("application.conf")).exists();
       assertThat(resources.stream().map(jar::getPath).filter(Files::exists))
