@@ -320,7 +320,7 @@
             <importPath>modules/client/src/main/proto</importPath>
           </importPaths>
         </configuration>
-        <!-- An execution writes nothing if only its directory has changed, so each directory has its own. -->
+        <!-- The plugin's cache goes by the id and ignores outputDirectory, so a new directory needs a new id. -->
         <executions>
           <execution>
             <id>default</id>

@@ -20,20 +20,21 @@ import org.junit.jupiter.api.io.TempDir;
 import process.fixture.Processes;
 import process.fixture.ReleasedJar;
 
-/// After `git pull`, `target` still has the caches, classes and resources of the last release.
-/// Maven must build today's program there, without `mvn clean`.
+/// After `git pull`, `target` still has the caches, classes and resources of a release. Maven must
+/// build today's program there, without `mvn clean`. 0.6.0 is the last release that built the whole
+/// server into `target/classes`.
 @Tag("process")
 @Tag("long")
 final class UpgradedCheckoutTest {
 
-  private static final byte[] STALE = "of the last release".getBytes(UTF_8);
+  private static final byte[] STALE = "of an earlier release".getBytes(UTF_8);
 
   @TempDir Path checkout;
 
   @Test
   @Timeout(value = 60, unit = TimeUnit.MINUTES)
-  void theBuildOfTheLastReleaseHidesNoFileOfToday() throws IOException {
-    String release = ReleasedJar.last().commit();
+  void theBuildOfAnEarlierReleaseHidesNoFileOfToday() throws IOException {
+    String release = ReleasedJar.V0_6_0.commit();
     assumeTrue(
         run("git", "cat-file", "-e", release + "^{commit}").exitCode() == 0,
         "this clone has no commit " + release);
