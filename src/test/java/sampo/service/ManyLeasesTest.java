@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -18,42 +17,34 @@ import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.fixture.JvmMember;
 import sampo.service.request.Caller;
 
-/// Tests and measures the expiry of many leases at the same time. `-Dleases=100000` sets their
-/// number. `DeadlinesTest` has the same rules with fewer leases.
+/// Tests the expiry of many leases at the same time. `-Dleases=100000` sets their number.
+/// `DeadlinesTest` has the same rules with fewer leases.
+///
+/// The member's time stands still during the grants, which can take longer than the TTL.
 @Tag("long")
 final class ManyLeasesTest {
 
   private static final int LEASES = Integer.getInteger("leases", 20_000);
-  private static final int SECONDS = 20;
+  private static final Duration TTL = Duration.ofSeconds(20);
 
   private final Caller caller = Caller.inside(Runnable::run);
 
   @Test
   void putsContinueWhileThousandsOfLeasesExpire() throws Exception {
-    try (var member = JvmMember.startInRealTime()) {
-      long began = System.nanoTime();
+    try (var member = JvmMember.start()) {
       grantAll(member);
-      System.out.printf("figure: %,d leases with a key each granted in %s%n", LEASES, since(began));
+      member.time().advance(TTL.minusMillis(1));
       assertThat(count(member)).isEqualTo(LEASES);
-      Awaitility.await("the first end")
+      var expiry = CompletableFuture.runAsync(() -> member.time().advance(Duration.ofSeconds(1)));
+      Awaitility.await("the first expiry")
           .pollInterval(Duration.ofMillis(10))
           .atMost(Duration.ofMinutes(3))
-          .until(() -> count(member) < LEASES);
-      long first = System.nanoTime();
-      List<Long> puts = new ArrayList<>();
-      while (count(member) > 0) {
-        long put = System.nanoTime();
+          .until(() -> expiry.isDone() || count(member) < LEASES);
+      do {
         member.kv().put(put("other", 0)).get(60, TimeUnit.SECONDS);
-        puts.add(System.nanoTime() - put);
-      }
-      puts.sort(Long::compare);
-      System.out.printf(
-          "figure: %,d leases ended within %s; %,d puts meanwhile, the slowest %s, the median %s%n",
-          LEASES,
-          since(first),
-          puts.size(),
-          Duration.ofNanos(puts.getLast()),
-          Duration.ofNanos(puts.get(puts.size() / 2)));
+      } while (!expiry.isDone() && count(member) > 0);
+      expiry.get(60, TimeUnit.SECONDS);
+      assertThat(count(member)).isZero();
     }
   }
 
@@ -62,7 +53,7 @@ final class ManyLeasesTest {
     var kv = member.kv();
     List<CompletableFuture<?>> inFlight = new ArrayList<>();
     for (int id = 1; id <= LEASES; id++) {
-      var grant = LeaseGrantRequest.newBuilder().setID(id).setTTL(SECONDS).build();
+      var grant = LeaseGrantRequest.newBuilder().setID(id).setTTL(TTL.toSeconds()).build();
       inFlight.add(leases.grant(grant, caller));
       inFlight.add(kv.put(put("leased/" + id, id)));
       if (inFlight.size() >= 10_000 || id == LEASES) {
@@ -89,9 +80,5 @@ final class ManyLeasesTest {
                 .setCountOnly(true)
                 .build())
         .getCount();
-  }
-
-  private static Duration since(long nanos) {
-    return Duration.ofNanos(System.nanoTime() - nanos).truncatedTo(ChronoUnit.MILLIS);
   }
 }
