@@ -30,7 +30,7 @@ final class ManyLeasesTest {
   private final Caller caller = Caller.inside(Runnable::run);
 
   @Test
-  void putsContinueWhileThousandsOfLeasesExpire() throws Exception {
+  void thousandsOfLeasesExpireAtTheirTtlWhileAClientPuts() throws Exception {
     try (var member = JvmMember.start()) {
       grantAll(member);
       member.time().advance(TTL.minusMillis(1));
