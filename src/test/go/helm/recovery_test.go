@@ -82,7 +82,7 @@ func TestTheProductionValuesHaveTheProtectionsOfInit(t *testing.T) {
 		}
 	}
 	found := variables(t, strings.Replace(unencrypted, `recipient: ""`, "recipient: "+recipient, 1))
-	template, err := os.ReadFile("../../../../modules/cli/src/main/resources/init/cluster.yml")
+	template, err := os.ReadFile(checkout + "modules/cli/src/main/resources/init/cluster.yml")
 	if err != nil {
 		t.Fatal(err)
 	}
